@@ -20,7 +20,8 @@ link_python() {
   compile -Os -fno-exceptions -Wno-c23-extensions -isystem "$prefix/include/python3.13" -shared "$preload"/*.cc \
     "$ports/python-3.13/extensions.cc" -o preload.so
   mapfile -t wrapped < <(sed -En 's/^(CHECKED|REFUSED)\((\w+),.*/__kernel_\2/p' "$preload/watched_calls.def")
-  wrapped+=(Py_BytesMain PyTime_{Time,Monotonic,PerfCounter} EVP_RAND_generate {get,set,unset}env _PyImport_FindSharedFuncptr)
+  wrapped+=(Py_BytesMain EVP_RAND_generate {get,set,unset}env _PyImport_FindSharedFuncptr
+    tzset PyTime_{Monotonic,PerfCounter}Raw _PyDeadline_{Init,Get} sem_clockwait srand{,om,48})
   # ctypes finds Python's API, and the functions of the C library that Python itself or most examples call.
   mapfile -t exports < <("$NM" -uj "$library" 2>/dev/null | grep -x '[a-z][a-z0-9_]*' | grep -vE '^(ffi|lzma|mpd|sqlite3)_' | sort -u)
   exports+=('Py*' '_PyImport_Frozen*' abs atof atoi atol bsearch labs printf puts qsort rand srand sscanf strcat strcpy strdup time to{low,upp}er)

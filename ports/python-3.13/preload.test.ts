@@ -291,6 +291,63 @@ test('what cannot be saved happens once, in a normal start that says why', async
   }
 });
 
+const CLOCKS = 'import _random, ctypes, datetime, os, random, resource, sqlite3, time';
+
+test('no library reads a clock for the application', async (t) => {
+  for (const reading of [
+    ...['time.strftime("%c")', 'time.localtime()', 'time.ctime()', 'datetime.date.today()'],
+    ...['time.clock_gettime(time.CLOCK_MONOTONIC)', 'time.perf_counter()', 'time.process_time()'],
+    ...['os.times()', 'resource.getrusage(0)', 'ctypes.CDLL(None).time(None)'],
+    ...['eval("time.gmtime()")', 'time.tzset(), time.asctime()'],
+    'sqlite3.connect(":memory:").execute("select current_time").fetchone()',
+  ]) {
+    await t.test(reading, async () => {
+      const packages = { 'library.py': `${CLOCKS}\ndef read(): return ${reading}` };
+      const { stderr } = await preloading('import library; library.read()', '0')({ packages });
+      assert.match(stderr, /because \/app\/module\d+\.py:1 reads the clock/);
+    });
+  }
+  await t.test("in a hook that a library's import calls", async () => {
+    const { stderr } = await preloading('from library import value')({
+      app: { 'hooks.py': 'import email.utils\ndef ready(): return email.utils.formatdate()' },
+      packages: { 'library.py': 'import hooks; value = hooks.ready()' },
+    });
+    assert.match(stderr, /because \/packages\/library\.py:1 reads the clock/);
+  });
+});
+
+test("a library's generator with a seed that may vary is not saved", async (t) => {
+  for (const seeding of [
+    ...['random.Random(time.time_ns())', 'random.Random(time.ctime())', 'random.Random()'],
+    ...['random.Random(os.getpid())', 'random.Random(7).seed(a=time.time())'],
+    ...['_random.Random(time.time())', 'ctypes.CDLL(None).srand(int(time.time()))'],
+  ]) {
+    await t.test(seeding, async () => {
+      const packages = { 'library.py': `${CLOCKS}\n${seeding}` };
+      const { stderr } = await preloading('import library', '0')({ packages });
+      assert.match(stderr, /because \/packages\/library\.py:2 (seeds|makes) a random/);
+    });
+  }
+});
+
+test("timeouts, literal seeds and a library's time of import are saved", async () => {
+  const run = preloading(
+    `import library, logging, queue, random, select, threading, time
+threading.Event().wait(0.001); select.select([], [], [], 0.001); time.tzset(); time.gmtime(0)
+try: queue.SimpleQueue().get(timeout=0.001)
+except queue.Empty: pass
+SEED = "text"; generators = library.generator, random.Random(SEED), random.Random(x=1 << 40)
+seed = random.Random(1).seed`,
+    '[m.seed(m.time.time()), m.random.Random.seed.__name__, *(each.random() for each in m.generators)]',
+  );
+  const packages = {
+    'library.py': `${CLOCKS}; began = time.ctime(), time.time(); generator = random.Random(42)`,
+  };
+  assert.equal((await run({ packages })).stderr, '');
+  const normal = await run({ packages, preload: [] });
+  assert.deepEqual(await run({ packages }), { ...normal, outcome: 'restored' });
+});
+
 test('a refusal is remembered until its inputs change', async () => {
   const run = preloading('import os; os.makedirs("/etc/logs", exist_ok=True); value = 1');
   const first = await run();

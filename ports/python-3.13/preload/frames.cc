@@ -20,7 +20,8 @@ std::string_view Encoded(PyObject* text) {
   return {bytes, size};
 }
 
-Place Innermost(bool of_module) {
+template <typename Predicate>
+Place Innermost(Predicate is_wanted) {
   PyInterpreterState* const interpreter = PyInterpreterState_Main();
   if (interpreter == nullptr) return {};
   const PyThreadState* thread = PyInterpreterState_ThreadHead(interpreter);
@@ -30,11 +31,7 @@ Place Innermost(bool of_module) {
   for (auto* frame = thread->current_frame; frame != nullptr; frame = frame->previous) {
     if (_PyFrame_IsIncomplete(frame)) continue;
     const PyCodeObject* const code = _PyFrame_GetCode(frame);
-    // The code of exec() has the same name, but no file.
-    if (of_module &&
-        (Encoded(code->co_name) != "<module>" || Encoded(code->co_filename).starts_with('<'))) {
-      continue;
-    }
+    if (!is_wanted(*code)) continue;
     return {Encoded(code->co_filename), PyUnstable_InterpreterFrame_GetLine(frame)};
   }
   return {};
@@ -42,8 +39,23 @@ Place Innermost(bool of_module) {
 
 }  // namespace
 
-Place CurrentFunction() { return Innermost(false); }
+Place CurrentFunction() {
+  return Innermost([](const PyCodeObject& /*code*/) { return true; });
+}
 
-Place CurrentStatement() { return Innermost(true); }
+Place CurrentStatement() {
+  // The code of exec() has the same name, but no file.
+  return Innermost([](const PyCodeObject& code) {
+    return Encoded(code.co_name) == "<module>" && !Encoded(code.co_filename).starts_with('<');
+  });
+}
+
+bool HasCallerIn(bool (*is_wanted)(std::string_view file)) {
+  const Place place = Innermost([&](const PyCodeObject& code) {
+    const std::string_view file = Encoded(code.co_filename);
+    return file.starts_with('<') ? file == "<frozen importlib._bootstrap>" : is_wanted(file);
+  });
+  return !place.file.empty() && !place.file.starts_with('<');
+}
 
 }  // namespace preload

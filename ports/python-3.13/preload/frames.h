@@ -19,6 +19,9 @@ Place CurrentFunction();
 // The statement of the innermost module that is being imported.
 Place CurrentStatement();
 
+// Whether code of such a file is running within the innermost import.
+bool HasCallerIn(bool (*is_wanted)(std::string_view file));
+
 }  // namespace preload
 
 #endif  // BACKTAB_PORTS_PYTHON_PRELOAD_FRAMES_H_

@@ -90,17 +90,52 @@ def attribute_of_main(name: str) -> str:
     raise AttributeError(f"module '__main__' has no attribute {name!r}")
 
 
-# What resume puts back into the module platform.
-originals: dict[str, object] = {}
+# The attributes that resume puts back, each after its owner and its name.
+originals: list[tuple[object, str, object]] = []
+
+
+def replace(owner: object, name: str, value: object) -> None:
+    originals.append((owner, name, getattr(owner, name)))
+    setattr(owner, name, value)
 
 
 def describe_platform() -> None:
     """These functions would fetch the host name as well, which would keep nodes from sharing a checkpoint."""
-    platform = vars(__import__("platform"))
+    platform = __import__("platform")
     system, _, release, version, machine = posix.uname()
     for name, value in {"system": system, "release": release, "version": version, "machine": machine}.items():
-        originals[name] = platform[name]
-        platform[name] = lambda value=value: value
+        replace(platform, name, lambda value=value: value)
+
+
+def is_literal(value: object, frame: object) -> bool:
+    """Whether code that runs within the innermost import has this very object as a last argument or a named constant."""
+    while frame and frame.f_code.co_filename != "<frozen importlib._bootstrap>":
+        # Equal small numbers are one object, so not every constant may count.
+        steps = [step for step in __import__("dis").get_instructions(frame.f_code) if step.opname != "EXTENDED_ARG"]
+        for load, use, then in zip(steps, steps[1:], steps[2:]):
+            if load.opname == "LOAD_CONST" and load.argval is value:
+                if use.opname in ("CALL", "STORE_NAME") or then.opname == "CALL_KW":
+                    return True
+        frame = frame.f_back
+    return False
+
+
+def watch_seeds(owner: type, name: str, converter: object) -> None:
+    """A computed seed may come from a time that a library was allowed to read. watch.cc sees those from the kernel.
+
+    The code `converter` passes on a seed that has been checked.
+    """
+    original = getattr(owner, name)
+
+    def method(self: object, *arguments: object, **named: object) -> None:
+        # A bound method can outlive the imports.
+        if originals and (caller := sys._getframe(1)).f_code is not converter:
+            seed = arguments[0] if arguments else named.get("a")
+            if seed is not None and not is_literal(seed, caller):
+                _start.refuse_seed()
+        original(self, *arguments, **named)
+
+    replace(owner, name, method)
 
 
 def import_all(modules: str, first_path: str) -> str | None:
@@ -115,6 +150,9 @@ def import_all(modules: str, first_path: str) -> str | None:
         describe_platform()
         random = __import__("random")
         state = random.getstate()
+        base, converter = random.Random.__base__, random.Random.seed.__code__
+        for owner, method in (random.Random, "seed"), (base, "seed"), (base, "__init__"):
+            watch_seeds(owner, method, converter)
         for name in modules.split(","):
             __import__(name)
             if random.getstate() != state:
@@ -129,7 +167,8 @@ def resume(outcome: str) -> None:
     os = sys.modules["os"]
     set_arguments(finds_module=False)
     del sys.__getattr__, sys.modules["__main__"].__getattr__
-    vars(sys.modules["platform"]).update(originals)
+    while originals:
+        setattr(*originals.pop())
     posix.environ = os.environ._data = os.environb._data = variables.whole()
     sys._xoptions["checkpoint"] = outcome
     sys.modules["random"].seed()

@@ -62,11 +62,16 @@ PyObject* GetProcessKey(PyObject* /*module*/, PyObject* /*nothing*/) {
   return PyBytes_FromStringAndSize(ProcessKey().data(), std::ssize(ProcessKey()));
 }
 
+PyObject* RefuseSeed(PyObject* /*module*/, PyObject* /*nothing*/) {
+  Refuse("seeds a random generator with a computed value");
+}
+
 constinit PyMethodDef functions[] = {
     {"variable", GetVariable, METH_O, nullptr},
     {"environment", GetEnvironment, METH_NOARGS, nullptr},
     {"arguments", GetArguments, METH_NOARGS, nullptr},
     {"process_key", GetProcessKey, METH_NOARGS, nullptr},
+    {"refuse_seed", RefuseSeed, METH_NOARGS, nullptr},
     {},
 };
 

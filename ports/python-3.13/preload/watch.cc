@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <openssl/evp.h>
+#include <semaphore.h>
 #include <sys/random.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -26,6 +27,7 @@ extern "C" {
 char* __real_getenv(const char* name);
 int __real_setenv(const char* name, const char* value, int overwrites);
 int __real_unsetenv(const char* name);
+void __real_tzset();
 decltype(EVP_RAND_generate) __real_EVP_RAND_generate;
 }
 
@@ -45,6 +47,9 @@ constinit Buffer admitted;
 
 constinit std::array<char, 32> process_key = {};
 
+// After tzset, the module `time` reads the clock once, to find the zone's offsets in this year.
+constinit bool is_setting_zone = false;
+
 class Pause {
  public:
   Pause() : was_watching_(is_watching) { is_watching = false; }
@@ -55,17 +60,6 @@ class Pause {
  private:
   const bool was_watching_;
 };
-
-[[noreturn]] void Refuse(std::string_view deed, std::string_view object = "") {
-  const auto [file, line] = CurrentStatement();
-  Buffer reason;
-  reason += file.empty() ? "an import" : file;
-  char digits[16] = ":";
-  if (!file.empty()) reason += {digits, std::to_chars(digits + 1, std::end(digits), line).ptr};
-  ((reason += " ") += deed) += object;
-  reason += "; do that later, or preload only modules that do not";
-  GiveUp(reason.view());
-}
 
 // The arguments of a system call.
 using Call = std::span<const long, 6>;
@@ -185,18 +179,16 @@ Answer ReadRandom(Call call) {
   Refuse("makes a random value");
 }
 
-// Libraries expect to run for months, so nothing that matters depends on when they were imported.
-void UseTime(Place place) {
-  const std::string_view file = place.file;
-  if (file.empty() || file.starts_with(kLibrary) || file.starts_with("/packages")) return;
-  Refuse("reads the clock");
+bool IsApplicationFile(std::string_view file) {
+  return !file.starts_with(kLibrary) && !file.starts_with("/packages");
 }
 
-// Locks, tzset and OpenSSL read the clocks too, and keep nothing of it. So only the application's
-// own calls count here, and its calls through libraries are noticed in Python's own clocks.
-Answer ReadClock(Call call) {
-  if (call[0] == CLOCK_REALTIME && !CurrentFunction().file.starts_with('<'))
-    UseTime(CurrentFunction());
+// Libraries expect to run for months, so nothing that matters depends on when they were imported.
+// OpenSSL notes when it has seeded its generators, which imports.py does again.
+Answer ReadClock(Call /*call*/) {
+  if (std::exchange(is_setting_zone, false) || IsLibraryFile(CurrentFunction().file, "ssl.py"))
+    return {};
+  if (HasCallerIn(IsApplicationFile)) Refuse("reads the clock");
   return {};
 }
 
@@ -282,6 +274,17 @@ void CatchUp() {
   }
 }
 
+void Refuse(std::string_view deed, std::string_view object) {
+  const auto [file, line] = CurrentStatement();
+  Buffer reason;
+  reason += file.empty() ? "an import" : file;
+  char digits[16] = ":";
+  if (!file.empty()) reason += {digits, std::to_chars(digits + 1, std::end(digits), line).ptr};
+  ((reason += " ") += deed) += object;
+  reason += "; do that later, or preload only modules that do not";
+  GiveUp(reason.view());
+}
+
 void GiveUp(std::string_view reason) {
   is_watching = false;
   SaveRefusal(reason);
@@ -331,15 +334,35 @@ int __wrap_EVP_RAND_generate(EVP_RAND_CTX* generator, unsigned char* bytes, size
   return __real_EVP_RAND_generate(generator, bytes, size, strength, reseeds, input, input_size);
 }
 
-#define PYTHON_CLOCK(name)                        \
-  int __real_##name(int64_t* time);               \
-  int __wrap_##name(int64_t* time) {              \
-    if (is_watching) UseTime(CurrentStatement()); \
-    return __real_##name(time);                   \
+void __wrap_tzset() {
+  __real_tzset();
+  is_setting_zone = is_watching;
+}
+
+// Timeouts and the interpreter's diagnostics read a clock, and keep nothing of it.
+#define UNWATCHED(Result, name, parameters, arguments) \
+  Result __real_##name parameters;                     \
+  Result __wrap_##name parameters {                    \
+    const Pause pause;                                 \
+    return __real_##name arguments;                    \
   }
-PYTHON_CLOCK(PyTime_Time)
-PYTHON_CLOCK(PyTime_Monotonic)
-PYTHON_CLOCK(PyTime_PerfCounter)
+UNWATCHED(int, PyTime_MonotonicRaw, (int64_t* time), (time))
+UNWATCHED(int, PyTime_PerfCounterRaw, (int64_t* time), (time))
+UNWATCHED(int64_t, _PyDeadline_Init, (int64_t timeout), (timeout))
+UNWATCHED(int64_t, _PyDeadline_Get, (int64_t deadline), (deadline))
+UNWATCHED(int, sem_clockwait, (sem_t * semaphore, clockid_t clock, const timespec* deadline),
+          (semaphore, clock, deadline))
+
+// The seed may be a time that a library was allowed to read.
+#define SEEDING(name, Seed)                              \
+  void __real_##name(Seed seed);                         \
+  void __wrap_##name(Seed seed) {                        \
+    if (is_watching) Refuse("seeds a random generator"); \
+    __real_##name(seed);                                 \
+  }
+SEEDING(srand, unsigned)
+SEEDING(srandom, unsigned)
+SEEDING(srand48, long)
 
 #define WRAP(name, statement)                                          \
   long __real_##name(long, long, long, long, long, long);              \

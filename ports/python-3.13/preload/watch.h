@@ -25,6 +25,9 @@ void EndWatch();
 // Writes the output of the imports, and completes the environment.
 void CatchUp();
 
+// As GiveUp, with the current statement and what it does as the reason.
+[[noreturn]] void Refuse(std::string_view deed, std::string_view object = "");
+
 // As StartNormally, also for the next starts.
 [[noreturn]] void GiveUp(std::string_view reason);
 
