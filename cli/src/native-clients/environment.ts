@@ -10,7 +10,7 @@ import { postgresOverrides } from './postgres.ts';
 
 /** What the caller provides. */
 interface Context {
-  /** Returns a private directory, which must last as long as the clients. */
+  /** Makes a new, private directory, which must last as long as the clients. */
   readonly directory: () => string;
   /** Warnings of the same topic say the same. */
   readonly warn: (message: string, topic?: string) => void;

@@ -5,7 +5,7 @@
  * the last one wins. A `MARIADB_HOME` of ours therefore overrides all but `~/.my.cnf`. Only another `HOME` hides
  * that file, which the rest of the command must not get.
  */
-import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { redirectionsIn, type Redirection } from './option-files.ts';
@@ -17,14 +17,13 @@ const CLIENTS = [
   ...TOOLS.flatMap((tool) => [`mariadb-${tool}`, `mysql${tool}`]),
 ];
 
-/** The variables that lead clients to `host` and `port`. Their files are below `parent`. */
+/** The variables that lead clients to `host` and `port`. Their files go into an empty directory. */
 export function mariadbOverrides(
   host: string,
   port: string,
-  parent: string,
+  directory: string,
   warn: (message: string) => void,
 ): NodeJS.ProcessEnv {
-  const directory = mkdtempSync(join(parent, 'my'));
   const socket = join(directory, 'use-tcp-with-backtab');
   const inherited = process.env['MARIADB_HOME'] ?? process.env['MYSQL_HOME'];
   const options = [

@@ -1,4 +1,6 @@
 /** The variables of test files and of `migrate`. */
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   ownServersOf,
@@ -27,7 +29,7 @@ export function variablesFor(
   servers: SocketRules['servers'] = [],
 ): NodeJS.ProcessEnv {
   const variables = clientVariables(targets, settings, {
-    directory: () => directory,
+    directory: () => mkdtempSync(join(directory, 'clients-')),
     warn: notify,
   });
   const rules: SocketRules = { servers, own: ownServersOf(settings, variables) };
