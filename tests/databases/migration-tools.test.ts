@@ -148,7 +148,7 @@ const cases: Record<string, Case> = {
         - includeAll: { path: migrations/all }`,
       'z.sql': `--liquibase formatted sql\nNOTE;\n--changeset a:1\n${TWO}--rollback NOTE;\n--changeset a:2 dbms:!h2\n${TWO}--changeset a:3 runInTransaction:false\n${TWO}`,
       'all/3_none.sql': `--liquibase formatted sql\n${TWO}`,
-      'all/4_plain.sql': `NOTE;\n--changeset a:1\n${TWO}--changeset a:2 runInTransaction:false\n${TWO}`,
+      'all/4_plain.sql': `NOTE;\n-- changeset a:1\n${TWO}-- changeset a:2 runInTransaction:false\n${TWO}`,
       ...each('all/9_a.sql all/10_b.sql all/2/c.sql 1_lost.sql'),
     },
     postgres: liquibase('postgresql://$PGHOST:$PGPORT/postgres?user=postgres'),
