@@ -117,6 +117,21 @@ function supported(
     );
   });
 
+  test("migrate that reaches no server fails because of the shell's variables", async (t) => {
+    const files = { ...configure(`{ redis: { migrate: 'true' } }`), ...deletes };
+    const printed = await run(
+      t,
+      files,
+      `REDIS_URL=redis://own.invalid ${command} plain.test.js`,
+      1,
+    );
+    assert.match(printed, /may have changed the server of REDIS_URL;/);
+    assert.match(
+      await run(t, files, `${command} plain.test.js`),
+      /migrate ended without connecting/,
+    );
+  });
+
   const insert = `() => pool.query('INSERT INTO users VALUES (1)')`;
   test('writes of tests and of their hooks, reads and seeds get no warning', async (t) => {
     const text = testFile(`beforeEach(${insert}); afterEach(${insert});

@@ -2,6 +2,7 @@
  * Fails closed. A runner's main process gives its workers variables that lead to a dead end, and only a lease
  * replaces them. A test whose set-up did not run therefore reaches no database.
  */
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { TestServers } from '../configuration.ts';
@@ -17,7 +18,7 @@ export type Ports = Readonly<Record<Family['scheme'] | 'http', number>>;
 /** What the guard needs of a server. */
 export type Guarded = Pick<Target, 'name' | 'variables'>;
 
-/** This variable has the values that the guard has replaced, as JSON. */
+/** This variable names another one, which has the values that the guard has replaced, as JSON. */
 export const REPLACED = 'BACKTAB_TEST_REPLACED';
 
 /** @throws TypeError for a mistake in the option `variables`. */
@@ -37,7 +38,7 @@ export const isGuardOff = (env: object): boolean => Reflect.get(env, GUARD_SWITC
 /** The values that the guarded variables had. */
 export function replacedIn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   // cast: `Guard` has written it.
-  const entries = JSON.parse(env[REPLACED] ?? '[]') as [string, string | null][];
+  const entries = JSON.parse(env[env[REPLACED] ?? REPLACED] ?? '[]') as [string, string | null][];
   return Object.fromEntries(entries.map(([name, value]) => [name, value ?? undefined]));
 }
 
@@ -91,9 +92,12 @@ export class Guard {
       .filter(([name, value]) => (value ?? env[name]) !== undefined)
       .map(([name, value]) => [name, value ?? (name === 'PGSERVICE' ? NO_SERVICE : '')] as const);
     const replaced = JSON.stringify(entries.map(([name]) => [name, env[name]]));
+    // Workers inherit this. The result must have no password, since Vitest writes it into its HTML report.
+    const holder = `${REPLACED}_${hash('sha256', replaced).slice(0, 8).toUpperCase()}`;
+    process.env[holder] = replaced;
     return {
       ...Object.fromEntries(entries),
-      [REPLACED]: replaced,
+      [REPLACED]: holder,
       ...(rules.own.length > 0 && { [RULES_VARIABLE]: JSON.stringify(rules) }),
     };
   }
