@@ -74,6 +74,14 @@ async function stores({ page }: BundleTab, paths: readonly string[]): Promise<vo
   );
 }
 
+/** Makes the page begin with a script. */
+function runFirst(visitor: Visitor, script: string): void {
+  const page = fs.readFileSync(at('site/index.html'), 'utf8');
+  const changed = page.replace('<style>', `<script>${script}</script><style>`);
+  visitor.intercept = ({ url }, response) =>
+    url === '/' && Boolean(response.setHeader('content-type', 'text/html').end(changed));
+}
+
 const fileFor = ({ url = '' }: IncomingMessage): Buffer => fs.readFileSync(at(`site${url}`));
 
 /** Sends the next third of a file, and drops the connection. */
@@ -121,6 +129,18 @@ test('the cache leaves the reserve of a quota that Chromium does not report', as
     }
   }
 });
+
+for (const [lack, script] of Object.entries({
+  'navigator.storage': 'delete Navigator.prototype.storage',
+  'a storage bucket':
+    "navigator.storageBuckets.open = () => Promise.reject(new DOMException('', 'UnknownError'))",
+})) {
+  test(`downloads are kept without ${lack}`, async () => {
+    await using visitor = await Visitor.start('chromium', at('site'));
+    runFirst(visitor, script);
+    await stores(await visitor.visit(FIRST_PAGE), visitor.requests);
+  });
+}
 
 for (const browser of browserNames) {
   test(`a start takes few requests, and a later visit only the page in ${browser}`, async () => {
@@ -213,10 +233,7 @@ for (const browser of browserNames) {
       "Object.defineProperty(window, 'caches', { get() { throw new DOMException('', 'SecurityError'); } })",
       "Cache.prototype.put = () => Promise.reject(new DOMException('', 'QuotaExceededError'))",
     ]) {
-      const page = fs.readFileSync(at('site/index.html'), 'utf8');
-      const changed = page.replace('<style>', `<script>${script}</script><style>`);
-      visitor.intercept = ({ url }, response) =>
-        url === '/' && Boolean(response.setHeader('content-type', 'text/html').end(changed));
+      runFirst(visitor, script);
       visitor.requests.length = 0;
       const tab = await visitor.visit(FIRST_PAGE);
       await readsLater(tab);

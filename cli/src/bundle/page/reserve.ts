@@ -38,6 +38,8 @@ async function writeWhatFits(writes: readonly Write[]): Promise<void> {
 }
 
 async function fits(bytes: number): Promise<boolean> {
+  // Some builds of WebKit lack it.
+  if (!('storage' in navigator)) return true;
   const { quota = Infinity, usage = 0 } = await navigator.storage
     .estimate()
     .catch((): StorageEstimate => ({}));
@@ -47,9 +49,16 @@ async function fits(bytes: number): Promise<boolean> {
   if (!('userAgentData' in navigator && 'storageBuckets' in navigator)) return true;
   // cast: the library lacks this type.
   const buckets = navigator.storageBuckets as Buckets;
-  // In the disks' bucket, a refusal would also abort their commits. A new one remembers no earlier answer either.
-  const { indexedDB } = await buckets.open(NAME);
-  return await chromiumGrants(indexedDB, needed).finally(() => buckets.delete(NAME));
+  try {
+    // In the disks' bucket, a refusal would also abort their commits. A new one remembers no earlier answer either.
+    const { indexedDB } = await buckets.open(NAME);
+    return await chromiumGrants(indexedDB, needed).finally(() =>
+      buckets.delete(NAME).catch(() => undefined),
+    );
+  } catch (error) {
+    // Other failures say nothing about the space, so the estimate stands.
+    return !(error instanceof DOMException && error.name === 'QuotaExceededError');
+  }
 }
 
 /**
@@ -61,7 +70,7 @@ async function chromiumGrants(factory: IDBFactory, bytes: number): Promise<boole
     const opening = factory.open(NAME);
     opening.onupgradeneeded = () => opening.result.createObjectStore(NAME);
     opening.onsuccess = () => resolve(opening.result);
-    opening.onerror = () => reject(new Error(opening.error?.message));
+    opening.onerror = () => reject(opening.error ?? new Error('the database cannot be opened'));
   });
   const transaction = database.transaction(NAME, 'readwrite', { durability: 'relaxed' });
   database.close();
