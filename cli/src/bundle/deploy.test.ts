@@ -152,8 +152,10 @@ async function wordsOf(visitor: Visitor, ...emptied: string[]): Promise<string |
   const words = await tab.page.$eval('[data-node="show"] pre', (log) => log.textContent);
   await tab.page.goto(`${visitor.url}service-worker.js`);
   await tab.page.evaluate(async (disks) => {
-    for (const { name = '' } of await indexedDB.databases()) {
-      if (!disks.some((disk) => name.endsWith(`/${disk}`))) continue;
+    const names = (await indexedDB.databases()).map(({ name = '' }) => name);
+    for (const disk of disks) {
+      const name = names.find((each) => each.endsWith(`%2F${disk}`));
+      if (name === undefined) throw new Error(`${disk} is not among ${names.join()}`);
       const opening = indexedDB.open(name);
       await new Promise((resolve) => (opening.onsuccess = resolve));
       const tables = [...opening.result.objectStoreNames];
@@ -185,6 +187,9 @@ for (const browser of browserNames) {
     await deployJobs(...jobs, job('g', 'w', { disk: 'own-b' }));
     for (const each of [visitor, visitor, rare, rare])
       assert.equal(await wordsOf(each), '/x=abdf /y=c /z=ef /w=g');
+
+    await deployJobs(...jobs.map((each) => ({ ...each, setup: false })));
+    assert.equal(await wordsOf(visitor), '/x=abdf /y=c /z=ef');
   });
 
   test(`a visit completes the disks of an interrupted one in ${browser}`, async () => {
@@ -196,3 +201,30 @@ for (const browser of browserNames) {
     assert.equal(await wordsOf(visitor), '/x=ab');
   });
 }
+
+test('a job with ifChanged runs on an interrupted disk that has to start empty', async () => {
+  const migration = job('a', 'x', { once: false, ifChanged: true });
+  await deployJobs(migration);
+  await using visitor = await Visitor.start('chromium', at('jobs'));
+  await wordsOf(visitor, 'x');
+  await deployJobs(migration, job('b', 'x', { disk: 'own-a' }));
+  assert.equal(await wordsOf(visitor), '/x=ab');
+});
+
+test('an interrupted reset repeats no job on the data that is left', async () => {
+  await deployJobs(job('a', 'x'));
+  await using visitor = await Visitor.start('chromium', at('jobs'));
+  const tab = await visitor.visit();
+  await tab.reaches('show', 'exited');
+  await tab.page.evaluate(() => {
+    const remove = indexedDB.deleteDatabase.bind(indexedDB);
+    indexedDB.deleteDatabase = (name) => {
+      if (name.endsWith('%2Fx')) throw new Error('interrupted');
+      return remove(name);
+    };
+  });
+  await tab.reset();
+  await tab.has('#problem:not([hidden])');
+  await tab.page.close();
+  assert.equal(await wordsOf(visitor), '/x=a');
+});

@@ -56,8 +56,8 @@ export async function runUnlessDone(
   const record = await unlessMissing(disk.read(path));
   if (ifChanged === undefined) {
     if (record !== undefined) return skipped('it has already run on this disk');
-    if (isDone) return skipped('it has already run on this data');
-    return recorded(await launch(), () => disk.write(path, ''));
+    const run = isDone ? skipped('it has already run on this data') : await launch();
+    return recorded(run, () => disk.write(path, ''));
   }
   const earlier = ifChanged.jobs.map((job) =>
     unlessMissing(disks(job.disk).read(`${IF_CHANGED}/${job.name}`)),
@@ -86,14 +86,21 @@ export async function forgetOnce({ name, description }: NodePlan, network: strin
  * Makes the jobs with `ifChanged` run again whose work may have been on a disk that is gone. Call it before anything
  * creates such a disk again.
  *
+ * @param unwritten - Disks that count as gone, although they can be opened.
  * @internal
  */
-export async function forgetLostWork({ nodes }: Plan, disks: JobDisks): Promise<void> {
+export async function forgetLostWork(
+  { nodes }: Plan,
+  disks: JobDisks,
+  unwritten: readonly string[] = [],
+): Promise<void> {
   for (const { name, description, ifChanged } of nodes) {
     if (ifChanged === undefined || description.disk === undefined) continue;
     const [disk, path] = [disks(description.disk), `${IF_CHANGED}/${name}`];
     if (!(await unlessMissing(disk.read(path)))) continue;
-    const roots = ifChanged.disks.map((each) => unlessMissing(disks(each).stat('/')));
+    const roots = ifChanged.disks.map(async (each) =>
+      unwritten.includes(each) ? undefined : await unlessMissing(disks(each).stat('/')),
+    );
     if ((await Promise.all(roots)).includes(undefined)) await disk.write(path, '');
   }
 }

@@ -62,7 +62,8 @@ export class Stored {
     ]);
     this.#notes = notes;
     const plan = planWith({});
-    await forgetLostWork(plan, localDisks(network));
+    const missing = [...disks.keys()].filter((disk) => !existing.includes(disk));
+    await forgetLostWork(plan, localDisks(network), missing);
     if (disks.size === 0) return;
     const { nodes } = plan;
     const jobs = setupNodes(nodes).filter((node) => node.setup || node.once);
@@ -83,7 +84,7 @@ export class Stored {
       work: [...work],
     });
     // Full storage must not keep a visitor from disks that are complete.
-    await (existing.length < disks.size ? noting : noting.catch(() => undefined));
+    await (missing.length > 0 ? noting : noting.catch(() => undefined));
     const unprepared = [...existing, ...withheld];
     for (const [disk, frozen] of disks) {
       if (unprepared.includes(disk)) continue;
@@ -123,7 +124,10 @@ export class Stored {
 
   /** Deletes all disks, and the checkpoints that may have copies of their files, after their nodes have been killed. */
   async delete(): Promise<void> {
-    for (const disk of await this.#freeDisks()) await openDisk(disk.name, disk).delete();
+    const disks = await this.#freeDisks();
+    // The notes go last. After an interruption, they tell which jobs have run on the disks that are left.
+    disks.sort((a, b) => Number(a.name === PAGE_DISK) - Number(b.name === PAGE_DISK));
+    for (const disk of disks) await openDisk(disk.name, disk).delete();
     await caches.delete(CHECKPOINT_CACHE).catch(() => undefined);
   }
 
