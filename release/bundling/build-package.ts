@@ -92,6 +92,7 @@ const nodeRuntime = await Promise.all([
     ...forRunners,
     ...nodeModule,
     entryPoints: runnerFiles('guard/vitest-guard', 'migrate-process'),
+    outExtension: { '.js': '.mjs' },
   }),
   // They run outside a test's realm, and have to start quickly.
   bundle({

@@ -66,7 +66,7 @@ function scriptOf({
   const job = JSON.stringify({ origin: migrate, name, server: { host, port, url, env } });
   const args = [
     ...(migrate.runner === 'node' ? migrate.execArgv : []),
-    runtimeScript('migrate-process.js'),
+    runtimeScript('migrate-process.mjs'),
     job,
   ];
   return { title: 'the function migrate', command: process.execPath, args };

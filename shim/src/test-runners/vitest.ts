@@ -65,7 +65,7 @@ interface Context {
  * @param servers - Their paths are relative to the project's root.
  */
 export function forVitest(servers: TestServers): VitestPlugin {
-  const guard = ownFile('vitest-guard.js');
+  const guard = ownFile('vitest-guard.mjs');
   // Every version calls this hook, also for a root whose projects do not inherit plugins.
   const config = (user: UserConfig): object => {
     refuseProjectFiles(user);
