@@ -56,6 +56,10 @@ void AppendCompileOptions(const Configuration& configuration, const CommandLine&
 void AppendArguments(const Configuration& configuration, const CommandLine& command,
                      std::vector<std::string>& list) {
   list.insert(list.end(), command.arguments.begin(), command.arguments.end());
+  // These assume that link-time optimization sees every class, but some files are compiled without
+  // it (compile_steps.h).
+  std::erase(list, "-fwhole-program-vtables");
+  std::erase(list, "-fvirtual-function-elimination");
   if (command.standard_headers) {
     Append(list, {"-isystem", configuration.prefix + "/include", "-isystem",
                   configuration.runtime + "/include"});

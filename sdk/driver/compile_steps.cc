@@ -9,7 +9,9 @@
 
 #include "../rewrite/call_records.h"
 #include "common_symbols.h"
+#include "coroutines.h"
 #include "coverage.h"
+#include "handler_loops.h"
 #include "ir_text.h"
 #include "large_functions.h"
 #include "object_file.h"
@@ -18,6 +20,7 @@
 #include "setjmp_cleanups.h"
 #include "single_entry_loops.h"
 #include "system.h"
+#include "thread_local_calls.h"
 #include "unprototyped_calls.h"
 
 namespace backtab {
@@ -25,6 +28,9 @@ namespace {
 
 // A job that compiles ends with "-o OUTPUT -x LANGUAGE SOURCE".
 constexpr std::size_t kOutputFromEnd = 4;
+
+// Limits LLVM's dumps to the modules that declare one of some functions.
+constexpr std::string_view kDumpOnlyWith = "-filter-print-funcs=";
 
 // The option that tells a job what to write.
 bool IsAction(const std::string& option) {
@@ -38,12 +44,10 @@ Job WithoutLto(Job job) {
   return job;
 }
 
-// C++ with -fwhole-program-vtables cannot do without link-time optimization.
 bool CompilesToObject(const Job& job) {
   const std::size_t size = job.size();
   return size >= 7 && job[size - 5] == "-o" && job[size - 3] == "-x" &&
-         std::ranges::count(WithoutLto(job), "-emit-obj") > 0 &&
-         (job[size - 2] == "c" || std::ranges::count(job, "-fwhole-program-vtables") == 0);
+         std::ranges::count(WithoutLto(job), "-emit-obj") > 0;
 }
 
 Job WithOutput(Job job, const std::string& path) {
@@ -61,7 +65,8 @@ Job WithOptions(Job job, const std::vector<std::string>& options) {
 Job WithIrInput(const Job& job, const std::string& path) {
   Job result;
   for (std::size_t i = 0; i < job.size() - 2; ++i) {
-    if (job[i] == "-mlink-bitcode-file" || job[i] == "-dependency-file" || job[i] == "-MT") {
+    if (job[i] == "-mlink-bitcode-file" || job[i] == "-dependency-file" || job[i] == "-MT" ||
+        (job[i] == "-mllvm" && job[i + 1].starts_with(kDumpOnlyWith))) {
       ++i;
     } else if (job[i] != "-discard-value-names") {
       result.push_back(job[i]);
@@ -132,6 +137,32 @@ Job WithIrOutput(const Job& job, const std::string& path) {
   return result;
 }
 
+// Runs only the passes that turn coroutines into functions, and no instrumentation.
+Job OnlySplittingCoroutines(const Job& job, const std::string& output) {
+  const std::string triple = *(std::ranges::find(job, "-triple") + 1);
+  return {job[0], "-cc1", "-triple", triple, "-emit-llvm", "-o", output, "-x", "ir", job.back()};
+}
+
+// Compiles the job's IR with `compile`. If LLVM splits an optimized coroutine, it can write IR that
+// it refuses to read. The coroutines are then split first, which keeps more variables in memory.
+int CompileCoroutines(const Job& job, const std::string& directory, const JobRunner& run,
+                      const std::function<int(const Job&, const JobRunner&)>& compile) {
+  const std::string held = directory + "/held-messages";
+  std::string messages;
+  const JobRunner run_quietly = [&](const Job& step, const std::string& file) {
+    const int status = run(step, file.empty() ? held : file);
+    if (file.empty()) messages += ReadFile(held).value_or("");
+    return status;
+  };
+  if (compile(job, run_quietly) == 0) {
+    PrintError(messages);
+    return 0;
+  }
+  const std::string split = directory + "/split.ll";
+  const int status = run(OnlySplittingCoroutines(job, split), "");
+  return status != 0 ? status : compile(WithIrInput(job, split), run);
+}
+
 int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large, bool has_scanner,
                      const std::string& directory, const JobRunner& run) {
   const std::string path = directory + "/module.ll";
@@ -140,10 +171,16 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   std::string original = ReadFile(path).value_or("");
   if (std::ranges::count(job, kFlagForEachRegion) > 0) original = WithCountersForFlags(original);
   const ModuleCalls calls = FindCalls(original);
-  std::string module = WithoutCommonSymbols(WithThunks(original, calls));
+  std::string module =
+      WithThreadLocalCallsInHandlers(WithoutCommonSymbols(WithThunks(original, calls)));
+  const bool has_coroutine = HasCoroutine(module);
+  const bool adds_tail_calls = has_coroutine && std::ranges::count(job, "+tail-call") == 0 &&
+                               std::ranges::count(job, "-tail-call") == 0;
+  if (adds_tail_calls) module = WithTailCallFeature(module);
   // Link-time optimization would undo these edits, or inline more cleanups.
   const bool calls_setjmp = module.find("@setjmp(") != std::string::npos;
-  Job rest = WithIrInput(module != original || calls_setjmp ? WithoutLto(job) : job, path);
+  const Job rest = WithIrInput(
+      module != original || calls_setjmp || has_coroutine ? WithoutLto(job) : job, path);
   const bool has_lto = std::ranges::any_of(rest, IsOptionOfLto);
   const bool has_asan = FindSanitizers(job).address;
   if (has_asan) module = WithUncheckedVariableArguments(WithoutRedzonesInSections(module));
@@ -154,16 +191,23 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   const bool has_cleanups = HasSetjmpAndCleanups(module);
   const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
   const bool keeps_frames = has_asan && module.find(" cleanupret ") != std::string::npos;
-  if (has_cleanups || probes || keeps_frames) {
+  if (!has_cleanups && !probes && !keeps_frames && !has_coroutine)
+    return GenerateObject(rest, is_large, directory, run);
+  const auto optimize_and_edit = [&](const Job& step, const JobRunner& runner) {
     const std::string inlined = directory + "/inlined.ll";
-    if (const int status = run(WithIrOutput(rest, inlined), ""); status != 0) return status;
+    if (const int status = runner(WithIrOutput(step, inlined), ""); status != 0) return status;
     module = ReadFile(inlined).value_or("");
     if (keeps_frames) module = WithFramesKeptForHandlers(module);
     if (has_cleanups) module = WithJumpsPastCleanups(module);
-    if (!WriteFile(path, probes ? WithProbedAccesses(module) : module)) return CannotWrite(path);
-    rest = WithOptions(rest, {"-disable-llvm-passes"});
-  }
-  return GenerateObject(rest, is_large, directory, run);
+    if (probes) module = WithProbedAccesses(module);
+    if (adds_tail_calls) module = WithTailCallsOnlyOfCoroutines(module);
+    if (has_coroutine) module = WithoutLoopsEnteredByHandlers(module);
+    if (!WriteFile(inlined, module)) return CannotWrite(inlined);
+    return GenerateObject(WithOptions(WithIrInput(step, inlined), {"-disable-llvm-passes"}),
+                          is_large, directory, runner);
+  };
+  return has_coroutine ? CompileCoroutines(rest, directory, run, optimize_and_edit)
+                       : optimize_and_edit(rest, run);
 }
 
 bool IsStream(std::string_view output) {
@@ -174,18 +218,21 @@ bool IsStream(std::string_view output) {
 std::string DumpDirectory(const std::string& directory) { return directory + "/dump"; }
 
 // LLVM chooses the name of the file.
-std::string TakeDump(const std::string& directory) {
-  const std::optional<std::string> name = FirstInDirectory(directory);
-  if (!name) return "";
-  std::string module = ReadFile(directory + "/" + *name).value_or("");
-  Remove(directory + "/" + *name);
-  return module;
+std::string ReadDump(const std::string& directory) {
+  const std::optional<std::string> name = FirstInDirectory(DumpDirectory(directory));
+  return name ? ReadFile(DumpDirectory(directory) + "/" + *name).value_or("") : "";
+}
+
+// Such a source would only be compiled twice.
+bool IsBoundToNeedSteps(const Attempt& attempt) {
+  return !attempt.is_c && MayDefineCoroutine(ReadFile(attempt.source).value_or(""));
 }
 
 bool CompleteObject(const Attempt& attempt, std::string_view module) {
   std::string object = ReadFile(attempt.object).value_or("");
   if (!attempt.is_c) {
-    return object.find(IsBitcode(object) ? "setjmp" : "__wasm_setjmp") == std::string::npos &&
+    return !HasCoroutine(module) && WithThreadLocalCallsInHandlers(module) == module &&
+           object.find(IsBitcode(object) ? "setjmp" : "__wasm_setjmp") == std::string::npos &&
            !MayDefineVariadicFunction(ReadFile(attempt.source).value_or(""), object);
   }
   const ModuleCalls calls = FindCalls(module);
@@ -226,26 +273,41 @@ std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& argume
   }
   attempt.is_c = extension == ".c" && !is_cpp;
   if (attempt.object.empty()) attempt.object = source.stem().string() + ".o";
-  return attempt;
+  return IsBoundToNeedSteps(attempt) ? std::nullopt : std::optional(attempt);
 }
 
 Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& directory) {
-  if (!attempt.is_c || !MakeDirectory(DumpDirectory(directory))) return command;
+  if (!MakeDirectory(DumpDirectory(directory))) return command;
   // An early pass over the whole module, which differs between LLVM's two pipelines.
   bool optimizes = false;
   for (const std::string& option : command) {
     if (option.starts_with("-O")) optimizes = option != "-O0";
   }
+  std::vector<std::string> options = {
+      "-mllvm", optimizes ? "-print-before=forceattrs" : "-print-before=always-inline", "-mllvm",
+      "-ir-dump-directory=" + DumpDirectory(directory)};
+  if (!attempt.is_c) {
+    std::string filter(kDumpOnlyWith);
+    filter.append(kCoroutineBegin).append(",").append(kThreadLocalAddress);
+    options.insert(options.end(), {"-mllvm", filter, "-mllvm", "-print-module-scope"});
+  }
   const auto action = std::ranges::find_if(command, IsAction);
-  command.insert(action == command.end() ? command.begin() + 1 : action,
-                 {"-mllvm", optimizes ? "-print-before=forceattrs" : "-print-before=always-inline",
-                  "-mllvm", "-ir-dump-directory=" + DumpDirectory(directory)});
+  // A crash in a coroutine would leave a copy of the source behind.
+  if (action == command.end() && !attempt.is_c) options.emplace_back("-fno-crash-diagnostics");
+  command.insert(action == command.end() ? command.begin() + 1 : action, options.begin(),
+                 options.end());
   return command;
 }
 
-bool FinishAttempt(const Attempt& attempt, const PassSwitches& switches,
+bool AttemptHasMetCoroutine(const std::string& directory) {
+  return HasCoroutine(ReadDump(directory));
+}
+
+bool FinishAttempt(const Attempt& attempt, int status, const PassSwitches& switches,
                    const std::string& directory) {
-  const std::string module = TakeDump(DumpDirectory(directory));
+  const std::string module = ReadDump(directory);
+  Remove(DumpDirectory(directory));
+  if (status != 0) return !HasCoroutine(module);
   const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
   if (!IsFile(attempt.object) || (!probes && CompleteObject(attempt, module))) return true;
   Remove(attempt.object);
@@ -260,7 +322,7 @@ int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& 
                            language == "c" || language == "cpp-output"};
   const bool is_large = MayHaveLargeFunctions(job);
   const bool has_scanner = is_large && MayBeHugeScanner(ReadFile(job.back()).value_or(""));
-  if (!attempt.is_c && !language.starts_with("c++"))
+  if (!attempt.is_c && !language.starts_with("c++") && language != "pcm")
     return GenerateObject(job, is_large, directory, run);
   if (CountsEachRegion(job, switches)) {
     return CompileWithEdits(WithOptions(job, {"-mllvm", kFlagForEachRegion}), switches, is_large,
@@ -268,14 +330,14 @@ int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& 
   }
   // A pipe allows no second attempt.
   if (switches.compiles_in_steps || has_scanner || std::ranges::count(job, "-fcommon") > 0 ||
-      !IsFile(attempt.source) || IsStream(attempt.object)) {
+      !IsFile(attempt.source) || IsStream(attempt.object) || IsBoundToNeedSteps(attempt)) {
     return CompileWithEdits(job, switches, is_large, has_scanner, directory, run);
   }
   const int status =
       GenerateObject(CommandOfAttempt(attempt, job, directory), is_large, directory, run);
-  if (FinishAttempt(attempt, switches, directory) || status != 0) return status;
-  return CompileWithEdits(WithOptions(job, {"-w"}), switches, is_large, has_scanner, directory,
-                          run);
+  if (FinishAttempt(attempt, status, switches, directory)) return status;
+  return CompileWithEdits(status == 0 ? WithOptions(job, {"-w"}) : job, switches, is_large,
+                          has_scanner, directory, run);
 }
 
 }  // namespace backtab

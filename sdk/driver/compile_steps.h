@@ -4,11 +4,14 @@
 //   common_symbols.h      C that is compiled with -fcommon
 //   large_functions.h     generated scanners and other very large functions
 //   sanitizers.h          all that is compiled with AddressSanitizer
+//   coroutines.h          C++ with coroutines, which also needs handler_loops.h
 //   setjmp_cleanups.h     C++ that calls setjmp
+//   thread_local_calls.h  C++ that names a thread_local variable in a handler
 //   unprototyped_calls.h  C that calls functions without a prototype
 //
-// A source's text does not tell the last two. So clang first compiles as usual, and for C also
-// dumps the IR. If that or the object shows the need, the source is compiled again in steps.
+// A source's text does not tell the last four. So clang first compiles as usual, and dumps the IR:
+// always for C, and for C++ if it has a coroutine or a thread_local variable. If that or the object
+// shows the need, the source is compiled again in steps.
 
 #ifndef BACKTAB_SDK_DRIVER_COMPILE_STEPS_H_
 #define BACKTAB_SDK_DRIVER_COMPILE_STEPS_H_
@@ -41,8 +44,13 @@ std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& argume
 // Adds the options for an attempt to a command or a job of clang.
 Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& directory);
 
-// Adds the records of calls to the object. If steps are needed, removes it and returns false.
-bool FinishAttempt(const Attempt& attempt, const PassSwitches& switches,
+// Whether an unfinished attempt has got as far as a coroutine, on which LLVM can crash. Its failure
+// is then not to be reported.
+bool AttemptHasMetCoroutine(const std::string& directory);
+
+// `status` is that of clang. Adds the records of calls to the object. If steps are needed, removes
+// it and returns false.
+bool FinishAttempt(const Attempt& attempt, int status, const PassSwitches& switches,
                    const std::string& directory);
 
 // Runs one of clang's jobs, in steps if it needs that. `directory` is for temporary files.

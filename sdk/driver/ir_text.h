@@ -3,6 +3,7 @@
 #ifndef BACKTAB_SDK_DRIVER_IR_TEXT_H_
 #define BACKTAB_SDK_DRIVER_IR_TEXT_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -14,6 +15,19 @@ namespace backtab {
 
 // Removes the first line from `text`, and returns it without its end.
 inline std::string_view TakeTextLine(std::string_view& text) { return TakeUntil(text, '\n'); }
+
+// The name, keyword, number, string or other character with which `text` begins.
+inline std::string_view FirstToken(std::string_view text) {
+  const std::size_t sigil = text.starts_with('%') || text.starts_with('@') ? 1 : 0;
+  if (text.substr(sigil).starts_with('"'))
+    return text.substr(0, std::min(text.find('"', sigil + 1), text.size()) + 1);
+  return text.substr(0, std::max<std::size_t>(text.find_first_of(" \n,\"()[]{}<>"), 1));
+}
+
+// The name of an instruction's result, or "".
+inline std::string_view DefinedValue(std::string_view instruction) {
+  return instruction.starts_with("  %") ? FirstToken(instruction.substr(2)) : "";
+}
 
 // Splits at the commas that are outside of brackets and quotes. It stops at a closing bracket that
 // has no opening one.

@@ -144,11 +144,15 @@ class Driver {
 
   // Runs clang, or one of its jobs that compile.
   int RunCompiler(Job job) {
-    if (added_warnings_.empty() || !MakeTemporary()) return Run(Shorten(job));
+    if (!MakeTemporary()) return Run(Shorten(job));
     if (job[1] != "-cc1" && WantsColors()) job.insert(job.begin() + 1, "-fcolor-diagnostics");
     return RunWithNarrowLongWarnings(
-        job, added_warnings_, temporary_,
-        [this](const Job& command, const auto& file) { return Run(Shorten(command), file); });
+        job, added_warnings_, temporary_, [this](const Job& command, const auto& file) {
+          const int status = Run(Shorten(command), file);
+          if (status == 0 || file.empty() || !AttemptHasMetCoroutine(temporary_)) return status;
+          Remove(file);
+          return 1;
+        });
   }
 
   int Compile(const CommandLine& command) {
@@ -161,10 +165,10 @@ class Driver {
           AttemptWithoutJobs(command.arguments, mode_ == Mode::kCpp);
       if (attempt && !is_single_process && !switches_.compiles_in_steps) {
         const int status = RunCompiler(CommandOfAttempt(*attempt, clang, temporary_));
-        if (status != 0 || FinishAttempt(*attempt, switches_, temporary_))
+        if (FinishAttempt(*attempt, status, switches_, temporary_))
           return Started(clang[0], status);
         switches_.compiles_in_steps = true;
-        clang.emplace_back("-w");
+        if (status == 0) clang.emplace_back("-w");
       }
       std::vector<Job> jobs;
       const int status = ListJobs(std::move(clang), jobs);
@@ -202,8 +206,8 @@ class Driver {
       if (std::ranges::none_of(job, [&](const auto& file) { return missing.contains(file); })) {
         if (verbose_) PrintError(JobLine(job));
         status = RunInSteps(job, switches_, temporary_, [this](const Job& step, const auto& file) {
-          const bool prints_warnings = file.empty() && step[1] == "-cc1";
-          return Started(step[0], prints_warnings ? RunCompiler(step) : Run(Shorten(step), file));
+          if (!file.empty()) return Run(Shorten(step), file);
+          return Started(step[0], step[1] == "-cc1" ? RunCompiler(step) : Run(Shorten(step)));
         });
       }
       if (status == 0) continue;

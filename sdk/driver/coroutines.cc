@@ -1,0 +1,45 @@
+#include "coroutines.h"
+
+#include "ir_text.h"
+
+namespace backtab {
+
+bool MayDefineCoroutine(std::string_view source) {
+  return source.find("co_await") != source.npos || source.find("co_yield") != source.npos ||
+         source.find("co_return") != source.npos;
+}
+
+bool HasCoroutine(std::string_view module) {
+  return module.find("@" + std::string(kCoroutineBegin) + "(") != module.npos;
+}
+
+// All functions get it, because LLVM inlines none into a function with fewer features.
+std::string WithTailCallFeature(std::string_view module) {
+  constexpr std::string_view kFeatures = R"("target-features"=")";
+  std::string result;
+  while (!module.empty()) {
+    std::string line(TakeTextLine(module));
+    const std::size_t at = line.starts_with("attributes #") ? line.find(kFeatures) : line.npos;
+    if (at != line.npos) line.insert(at + kFeatures.size(), "+tail-call,");
+    result.append(line).append("\n");
+  }
+  return result;
+}
+
+// Symmetric transfer is marked `musttail`. An indirect call with `fastcc` is coroutine_handle's.
+std::string WithTailCallsOnlyOfCoroutines(std::string_view module) {
+  constexpr std::string_view kTail = "tail ";
+  std::string result;
+  while (!module.empty()) {
+    std::string_view line = TakeTextLine(module);
+    const std::string_view value = DefinedValue(line);
+    const std::string_view start = line.substr(0, value.empty() ? 2 : value.size() + 5);
+    line.remove_prefix(start.size());
+    if (line.starts_with("tail call ") && !line.starts_with("tail call fastcc void %"))
+      line.remove_prefix(kTail.size());
+    result.append(start).append(line).append("\n");
+  }
+  return result;
+}
+
+}  // namespace backtab
