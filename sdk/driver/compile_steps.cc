@@ -12,6 +12,8 @@
 #include "coroutines.h"
 #include "coverage.h"
 #include "handler_loops.h"
+#include "handler_phis.h"
+#include "ir_dumps.h"
 #include "ir_text.h"
 #include "large_functions.h"
 #include "object_file.h"
@@ -29,15 +31,24 @@ namespace {
 // A job that compiles ends with "-o OUTPUT -x LANGUAGE SOURCE".
 constexpr std::size_t kOutputFromEnd = 4;
 
-// Limits LLVM's dumps to the modules that declare one of some functions.
-constexpr std::string_view kDumpOnlyWith = "-filter-print-funcs=";
-
 // The option that tells a job what to write.
 bool IsAction(const std::string& option) {
   return option == "-emit-obj" || option == "-emit-llvm-bc";
 }
 
 bool IsOptionOfLto(const std::string& option) { return option.starts_with("-flto"); }
+
+bool Optimizes(const Job& job) {
+  bool optimizes = false;
+  for (const std::string& option : job) {
+    if (option.starts_with("-O")) optimizes = option != "-O0";
+  }
+  return optimizes;
+}
+
+std::string WithRepairedHandlers(std::string_view module) {
+  return WithCopiesBetweenHandlers(WithoutLoopsEnteredByHandlers(module));
+}
 
 Job WithoutLto(Job job) {
   if (std::erase_if(job, IsOptionOfLto) > 0) std::ranges::replace_if(job, IsAction, "-emit-obj");
@@ -174,13 +185,15 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   std::string module =
       WithThreadLocalCallsInHandlers(WithoutCommonSymbols(WithThunks(original, calls)));
   const bool has_coroutine = HasCoroutine(module);
+  const bool checks_handlers =
+      has_coroutine || (Optimizes(job) && module.find(kGetException) != std::string::npos);
   const bool adds_tail_calls = has_coroutine && std::ranges::count(job, "+tail-call") == 0 &&
                                std::ranges::count(job, "-tail-call") == 0;
   if (adds_tail_calls) module = WithTailCallFeature(module);
   // Link-time optimization would undo these edits, or inline more cleanups.
   const bool calls_setjmp = module.find("@setjmp(") != std::string::npos;
   const Job rest = WithIrInput(
-      module != original || calls_setjmp || has_coroutine ? WithoutLto(job) : job, path);
+      module != original || calls_setjmp || checks_handlers ? WithoutLto(job) : job, path);
   const bool has_lto = std::ranges::any_of(rest, IsOptionOfLto);
   const bool has_asan = FindSanitizers(job).address;
   if (has_asan) module = WithUncheckedVariableArguments(WithoutRedzonesInSections(module));
@@ -191,7 +204,7 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   const bool has_cleanups = HasSetjmpAndCleanups(module);
   const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
   const bool keeps_frames = has_asan && module.find(" cleanupret ") != std::string::npos;
-  if (!has_cleanups && !probes && !keeps_frames && !has_coroutine)
+  if (!has_cleanups && !probes && !keeps_frames && !checks_handlers)
     return GenerateObject(rest, is_large, directory, run);
   const auto optimize_and_edit = [&](const Job& step, const JobRunner& runner) {
     const std::string inlined = directory + "/inlined.ll";
@@ -201,7 +214,7 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
     if (has_cleanups) module = WithJumpsPastCleanups(module);
     if (probes) module = WithProbedAccesses(module);
     if (adds_tail_calls) module = WithTailCallsOnlyOfCoroutines(module);
-    if (has_coroutine) module = WithoutLoopsEnteredByHandlers(module);
+    if (checks_handlers) module = WithRepairedHandlers(module);
     if (!WriteFile(inlined, module)) return CannotWrite(inlined);
     return GenerateObject(WithOptions(WithIrInput(step, inlined), {"-disable-llvm-passes"}),
                           is_large, directory, runner);
@@ -215,14 +228,6 @@ bool IsStream(std::string_view output) {
          output.starts_with("/proc/");
 }
 
-std::string DumpDirectory(const std::string& directory) { return directory + "/dump"; }
-
-// LLVM chooses the name of the file.
-std::string ReadDump(const std::string& directory) {
-  const std::optional<std::string> name = FirstInDirectory(DumpDirectory(directory));
-  return name ? ReadFile(DumpDirectory(directory) + "/" + *name).value_or("") : "";
-}
-
 // Such a source would only be compiled twice.
 bool IsBoundToNeedSteps(const Attempt& attempt) {
   return !attempt.is_c && MayDefineCoroutine(ReadFile(attempt.source).value_or(""));
@@ -231,7 +236,8 @@ bool IsBoundToNeedSteps(const Attempt& attempt) {
 bool CompleteObject(const Attempt& attempt, std::string_view module) {
   std::string object = ReadFile(attempt.object).value_or("");
   if (!attempt.is_c) {
-    return !HasCoroutine(module) && WithThreadLocalCallsInHandlers(module) == module &&
+    return !HasCoroutine(module) && !NeedsRepairedHandlers(module) &&
+           WithThreadLocalCallsInHandlers(module) == module &&
            object.find(IsBitcode(object) ? "setjmp" : "__wasm_setjmp") == std::string::npos &&
            !MayDefineVariadicFunction(ReadFile(attempt.source).value_or(""), object);
   }
@@ -277,20 +283,8 @@ std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& argume
 }
 
 Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& directory) {
-  if (!MakeDirectory(DumpDirectory(directory))) return command;
-  // An early pass over the whole module, which differs between LLVM's two pipelines.
-  bool optimizes = false;
-  for (const std::string& option : command) {
-    if (option.starts_with("-O")) optimizes = option != "-O0";
-  }
-  std::vector<std::string> options = {
-      "-mllvm", optimizes ? "-print-before=forceattrs" : "-print-before=always-inline", "-mllvm",
-      "-ir-dump-directory=" + DumpDirectory(directory)};
-  if (!attempt.is_c) {
-    std::string filter(kDumpOnlyWith);
-    filter.append(kCoroutineBegin).append(",").append(kThreadLocalAddress);
-    options.insert(options.end(), {"-mllvm", filter, "-mllvm", "-print-module-scope"});
-  }
+  std::vector<std::string> options =
+      CompilerDumpOptions(attempt.is_c, Optimizes(command), directory);
   const auto action = std::ranges::find_if(command, IsAction);
   // A crash in a coroutine would leave a copy of the source behind.
   if (action == command.end() && !attempt.is_c) options.emplace_back("-fno-crash-diagnostics");
@@ -299,14 +293,17 @@ Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& dir
   return command;
 }
 
+bool NeedsRepairedHandlers(std::string_view module) {
+  return WithRepairedHandlers(module) != module;
+}
+
 bool AttemptHasMetCoroutine(const std::string& directory) {
-  return HasCoroutine(ReadDump(directory));
+  return HasCoroutine(ReadDumps(directory));
 }
 
 bool FinishAttempt(const Attempt& attempt, int status, const PassSwitches& switches,
                    const std::string& directory) {
-  const std::string module = ReadDump(directory);
-  Remove(DumpDirectory(directory));
+  const std::string module = TakeDumps(directory);
   if (status != 0) return !HasCoroutine(module);
   const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
   if (!IsFile(attempt.object) || (!probes && CompleteObject(attempt, module))) return true;

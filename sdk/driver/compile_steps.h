@@ -5,13 +5,13 @@
 //   large_functions.h     generated scanners and other very large functions
 //   sanitizers.h          all that is compiled with AddressSanitizer
 //   coroutines.h          C++ with coroutines, which also needs handler_loops.h
+//   handler_phis.h        optimized C++ whose variables pass from one handler to another
 //   setjmp_cleanups.h     C++ that calls setjmp
 //   thread_local_calls.h  C++ that names a thread_local variable in a handler
 //   unprototyped_calls.h  C that calls functions without a prototype
 //
-// A source's text does not tell the last four. So clang first compiles as usual, and dumps the IR:
-// always for C, and for C++ if it has a coroutine or a thread_local variable. If that or the object
-// shows the need, the source is compiled again in steps.
+// A source's text does not tell the last five. So clang first compiles as usual, and dumps the IR
+// (ir_dumps.h). If that or the object shows the need, the source is compiled again in steps.
 
 #ifndef BACKTAB_SDK_DRIVER_COMPILE_STEPS_H_
 #define BACKTAB_SDK_DRIVER_COMPILE_STEPS_H_
@@ -19,6 +19,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "../rewrite/passes.h"
@@ -43,6 +44,9 @@ std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& argume
 
 // Adds the options for an attempt to a command or a job of clang.
 Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& directory);
+
+// Whether LLVM would generate wrong code for the exception handlers in this optimized IR.
+bool NeedsRepairedHandlers(std::string_view module);
 
 // Whether an unfinished attempt has got as far as a coroutine, on which LLVM can crash. Its failure
 // is then not to be reported.

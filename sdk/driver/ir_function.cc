@@ -216,7 +216,7 @@ std::size_t IrFunction::SplitAtTerminator(std::size_t block) {
   Connect(rest);
   for (const std::size_t to : blocks_[rest].successors) ReplaceInPhis(to, block, rest);
   // No phi has the first block's number any longer, and new ones need a name for it.
-  if (blocks_[block].label.empty()) blocks_[block].label = "%backtab.entry";
+  if (blocks_[block].label.empty()) blocks_[block].label = prefix_ + "entry";
   return rest;
 }
 
@@ -237,10 +237,6 @@ void IrFunction::ReplaceInPhis(std::size_t block, std::size_t predecessor,
       if (BlockOf(from) == predecessor) from = blocks_[replacement].label;
     }
   }
-}
-
-IrPhi IrFunction::NewPhi(const std::string& type) {
-  return {prefix_ + "value" + std::to_string(values_++), type, {}};
 }
 
 void IrFunction::Redirect(std::size_t from, std::size_t entry, std::size_t route) {

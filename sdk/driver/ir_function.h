@@ -15,6 +15,9 @@
 
 namespace backtab {
 
+// The start of the names that edits add.
+inline constexpr std::string_view kAddedName = "%backtab.";
+
 struct IrPhi {
   std::string name;
   std::string type;
@@ -68,7 +71,8 @@ class IrFunction {
   std::size_t SplitAtTerminator(std::size_t block);
   // Puts a new block on the edge to a block's first successor.
   std::size_t SplitFirstEdge(std::size_t block);
-  IrPhi NewPhi(const std::string& type);
+  std::string NewValue() { return prefix_ + "value" + std::to_string(values_++); }
+  IrPhi NewPhi(const std::string& type) { return {NewValue(), type, {}}; }
   // Updates the edges after a change of the block's code.
   void Connect(std::size_t block);
   // Makes `from` branch to `route` instead of `entry`, and leaves the phis alone.
@@ -85,7 +89,7 @@ class IrFunction {
   std::map<std::string, std::size_t> by_label_;
   std::set<std::size_t> unreachable_;
   // Of new names. It differs from that of any earlier edit.
-  std::string prefix_ = "%backtab.";
+  std::string prefix_{kAddedName};
   std::size_t values_ = 0;
 };
 

@@ -29,6 +29,7 @@
 #include "coverage.h"
 #include "earlier_objects.h"
 #include "failing_calls.h"
+#include "ir_dumps.h"
 #include "jobs.h"
 #include "link_step.h"
 #include "narrow_long.h"
@@ -411,12 +412,29 @@ class Driver {
   int RunLinker(std::vector<std::string> command, const std::string& messages) {
     command.insert(command.begin(), configuration_.linker);
     if (verbose_) PrintError(JobLine(command));
-    const int status = Run(Shorten(command), messages);
+    const int status = RunLinkerWithSafeLto(command, messages);
     if (status == 0 ||
         !OnlyReplacesLibraryFunctions(ReadFile(messages).value_or(""), Libraries())) {
       return status;
     }
     command.emplace_back("--allow-multiple-definition");
+    return RunLinkerWithSafeLto(command, messages);
+  }
+
+  // Inlining across files can produce handlers that LLVM gets wrong, and the linker's IR cannot be
+  // edited. Each file's own IR has been checked, so the linker then does not optimize.
+  int RunLinkerWithSafeLto(std::vector<std::string> command, const std::string& messages) {
+    // A cached module would not be dumped.
+    std::erase_if(command,
+                  [](const std::string& word) { return word.starts_with("--thinlto-cache-dir="); });
+    if (!has_unsafe_lto_) {
+      std::vector<std::string> dumping = LinkerDumpOptions(temporary_);
+      dumping.insert(dumping.begin(), command.begin(), command.end());
+      const int status = Run(Shorten(dumping), messages);
+      has_unsafe_lto_ = NeedsRepairedHandlers(TakeDumps(temporary_));
+      if (!has_unsafe_lto_) return status;
+    }
+    command.insert(command.end(), {"--lto-O0", "--lto-CGO2"});
     return Run(Shorten(command), messages);
   }
 
@@ -482,6 +500,7 @@ class Driver {
   // The driver does this in place of the linker; see stub_names.h.
   bool strips_names_ = false;
   std::vector<std::string> added_warnings_;
+  bool has_unsafe_lto_ = false;
   bool verbose_ = false;
   bool links_program_ = false;
 };

@@ -19,7 +19,7 @@ export interface WasmFrame {
  * @param stack - an error's `stack` as V8, SpiderMonkey or JavaScriptCore write it.
  */
 export function wasmFrames(stack: string): WasmFrame[] {
-  const added = /(^|\.)(backtab(:|_stack_)\w+|__wrap__ZSt9terminatev)$/;
+  const added = /(^|\.)(backtab(:|_stack_)\w+|backtab_terminate|__wrap__ZSt9terminatev)$/;
   return allWasmFrames(stack).filter(({ name }) => !added.test(name));
 }
 

@@ -1,0 +1,31 @@
+// Makes LLVM write a module's textual IR while clang or the linker runs as usual. The driver learns
+// from it whether the result needs one of its edits.
+
+#ifndef BACKTAB_SDK_DRIVER_IR_DUMPS_H_
+#define BACKTAB_SDK_DRIVER_IR_DUMPS_H_
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace backtab {
+
+// Limits all of LLVM's dumps to the modules that declare one of some functions.
+inline constexpr std::string_view kDumpOnlyWith = "-filter-print-funcs=";
+
+// Options for clang. They dump the front end's IR of C. For C++ they dump the IR before and after
+// optimization, but only if it has a coroutine, a thread_local variable or an optimized `catch`.
+std::vector<std::string> CompilerDumpOptions(bool is_c, bool optimizes,
+                                             const std::string& directory);
+
+// Options for the linker. They dump each module with a `catch` after link-time optimization.
+std::vector<std::string> LinkerDumpOptions(const std::string& directory);
+
+// Removes the dumps, and returns them as one text.
+std::string TakeDumps(const std::string& directory);
+// The same without removing them.
+std::string ReadDumps(const std::string& directory);
+
+}  // namespace backtab
+
+#endif  // BACKTAB_SDK_DRIVER_IR_DUMPS_H_
