@@ -21,7 +21,7 @@ for (const flags of variants(1, [['-O2'], ['-O0', '-g'], ['-O2', '-flto']])) {
       'called-at-end': 'made plain\nplain\nplain\nmade generic\ngeneric\nno exception\n',
       'called-while-unwinding': 'no exception\n',
     })) {
-      const { stdout } = await runProgram(join(cwd, 'a.out'), { args: ['a.out', way] });
+      const { stdout } = await runProgram(join(cwd, 'a.out'), { args: [way] });
       assert.equal(`${way}: ${stdout}`, `${way}: ${expected}`);
     }
   });
