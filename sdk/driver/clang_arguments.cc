@@ -125,15 +125,15 @@ std::vector<std::string> ClangArguments(Mode mode, const Configuration& configur
   // clang would run wasm-opt after the link if it found one; it must not depend on that.
   Append(list,
          {"-fuse-ld=lld", "-nostartfiles", "-nodefaultlibs", "-noprofilelib", "--no-wasm-opt"});
+  // With -flto it is the linker that generates code, and clang tells it nothing about exceptions.
+  list.push_back(
+      "-Wl,-mllvm,-wasm-enable-eh,-mllvm,-wasm-use-legacy-eh=false,-mllvm,-wasm-enable-sjlj,"
+      "-mllvm,-exception-model=wasm");
   if (command.action == Action::kPartialLink) {
     AppendArguments(configuration, command, list);
     Append(list, {"-o", command.output});
     return list;
   }
-  // With -flto it is the linker that generates code, and clang tells it nothing about exceptions.
-  list.push_back(
-      "-Wl,-mllvm,-wasm-enable-eh,-mllvm,-wasm-use-legacy-eh=false,-mllvm,-wasm-enable-sjlj,"
-      "-mllvm,-exception-model=wasm");
   Append(list, {std::string("-Wl,-z,stack-size=") + kStackSize, "-Wl,-Map," + link_map});
   // A function pointer is an index into the table, and must differ from SIG_IGN and SIG_HOLD.
   list.push_back("-Wl,--table-base=3");
