@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <iterator>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -58,27 +57,9 @@ bool TakeInitialized(VariableNames& names, std::string_view object, const std::s
   return names.size() < count;
 }
 
-struct LinkerInput {
-  std::size_t argument;
-  std::string path;
-  bool is_searched;  // The linker takes only the members that it needs.
-};
-
-std::vector<LinkerInput> InputsInOrder(const std::vector<std::string>& arguments,
-                                       const std::vector<std::string>& libraries) {
-  std::vector<std::string> one = {""};
-  std::ranges::copy_if(arguments, std::back_inserter(one),
-                       [](const std::string& argument) { return argument.starts_with("-L"); });
-  std::vector<LinkerInput> inputs;
-  bool is_whole = false;
-  for (std::size_t i = 0; i < arguments.size(); ++i) {
-    one[0] = arguments[i];
-    if (one[0] == "-o") ++i;
-    if (one[0].ends_with("-whole-archive")) is_whole = !one[0].ends_with("-no-whole-archive");
-    for (const std::string& path : InputFiles(one, libraries))
-      inputs.push_back({i, path, !is_whole && ReadFile(path).value_or("").starts_with("!<")});
-  }
-  return inputs;
+// Whether the linker takes only the members that it needs.
+bool IsSearched(const LinkerInput& input) {
+  return !input.is_whole && ReadFile(input.path).value_or("").starts_with("!<");
 }
 
 }  // namespace
@@ -88,9 +69,9 @@ bool AddCommonInitializers(std::vector<std::string>& arguments,
                            const LinkerRunner& link) {
   VariableNames zeroed = ZeroedCommonSymbols(arguments);
   if (zeroed.empty()) return false;
-  const std::vector<LinkerInput> inputs = InputsInOrder(arguments, libraries);
+  const std::vector<LinkerInput> inputs = LinkerInputs(arguments, libraries);
   for (const LinkerInput& input : inputs) {
-    if (input.is_searched) continue;
+    if (IsSearched(input)) continue;
     ForEachMember(input.path, ReadFile, [&](std::string_view object) {
       TakeInitialized(zeroed, object, directory, link);
     });
@@ -104,7 +85,7 @@ bool AddCommonInitializers(std::vector<std::string>& arguments,
       for (const auto& [name, size] : records.common_symbols())
         wanted.insert(zeroed.extract(std::string(name)));
     });
-    if (!input.is_searched) continue;
+    if (!IsSearched(input)) continue;
     ForEachMember(input.path, ReadFile, [&](std::string_view object) {
       if (!TakeInitialized(wanted, object, directory, link)) return;
       const std::string path =

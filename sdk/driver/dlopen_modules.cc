@@ -21,6 +21,7 @@ using Definitions = std::map<std::string, ObjectSymbol>;
 bool IsUniqueInProgram(const ObjectSymbol& symbol) {
   const std::string_view name = symbol.name;
   if (name.starts_with("_ZTI") || name.starts_with("_ZTS")) return true;
+  if (name == "__wasm_lpad_context") return true;  // See shared_objects.cc.
   return symbol.kind == ObjectSymbol::kDataSymbol && (symbol.flags & ObjectSymbol::kWeak) != 0 &&
          name.starts_with("_Z") && !name.starts_with("_ZTV") && !name.starts_with("_ZTT") &&
          !name.starts_with("_ZTC");

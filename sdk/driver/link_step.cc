@@ -11,20 +11,22 @@ bool IsInLibraries(std::string_view file, const std::vector<std::string>& librar
                      [file](const std::string& library) { return file.starts_with(library); });
 }
 
-std::vector<std::string> InputFiles(const std::vector<std::string>& arguments,
-                                    const std::vector<std::string>& libraries) {
+std::vector<LinkerInput> LinkerInputs(const std::vector<std::string>& arguments,
+                                      const std::vector<std::string>& libraries) {
   std::vector<std::string> directories;
   for (const std::string& argument : arguments) {
     if (argument.starts_with("-L")) directories.push_back(argument.substr(2) + "/");
   }
-  std::vector<std::string> files;
-  const auto add = [&](const std::string& path) {
-    if (!IsFile(path)) return false;
-    if (!IsInLibraries(path, libraries)) files.push_back(path);
-    return true;
-  };
+  std::vector<LinkerInput> files;
+  bool is_whole = false;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const auto add = [&](const std::string& path) {
+      if (!IsFile(path)) return false;
+      if (!IsInLibraries(path, libraries)) files.push_back({i, path, is_whole});
+      return true;
+    };
     const std::string& argument = arguments[i];
+    if (argument.ends_with("-whole-archive")) is_whole = !argument.ends_with("-no-whole-archive");
     if (argument == "-o") ++i;
     if (!argument.starts_with('-')) add(argument);
     if (!argument.starts_with("-l")) continue;
@@ -35,6 +37,23 @@ std::vector<std::string> InputFiles(const std::vector<std::string>& arguments,
     }
   }
   return files;
+}
+
+std::vector<std::string> InputFiles(const std::vector<std::string>& arguments,
+                                    const std::vector<std::string>& libraries) {
+  std::vector<std::string> files;
+  for (const LinkerInput& input : LinkerInputs(arguments, libraries)) files.push_back(input.path);
+  return files;
+}
+
+std::string FirstLinkerError(std::string_view messages) {
+  // The name of a member may come between.
+  for (const std::string_view start : {"error: ", "): "}) {
+    const std::size_t at = messages.find(start);
+    if (at != std::string_view::npos) messages.remove_prefix(at + start.size());
+    messages = messages.substr(0, messages.find('\n'));
+  }
+  return std::string(messages);
 }
 
 // A duplicate takes three lines: the error, the first definition and the second one.

@@ -3,6 +3,7 @@
 #ifndef BACKTAB_SDK_DRIVER_LINK_STEP_H_
 #define BACKTAB_SDK_DRIVER_LINK_STEP_H_
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,9 +13,21 @@ namespace backtab {
 // Whether the path `file` begins with one of `libraries`.
 bool IsInLibraries(std::string_view file, const std::vector<std::string>& libraries);
 
+struct LinkerInput {
+  std::size_t argument;
+  std::string path;
+  bool is_whole;  // It follows --whole-archive.
+};
+
 // The existing objects and archives that wasm-ld's `arguments` name, except those in `libraries`.
+std::vector<LinkerInput> LinkerInputs(const std::vector<std::string>& arguments,
+                                      const std::vector<std::string>& libraries);
+// Their paths.
 std::vector<std::string> InputFiles(const std::vector<std::string>& arguments,
                                     const std::vector<std::string>& libraries);
+
+// The first error in wasm-ld's `messages`, such as "undefined symbol: f".
+std::string FirstLinkerError(std::string_view messages);
 
 // Whether all errors in wasm-ld's `messages` are about symbols that the program and one of
 // `libraries` both define. That happens when a program replaces a function of the C library and

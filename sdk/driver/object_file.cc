@@ -30,6 +30,7 @@ class ObjectReader : ModuleReader {
     for (const auto& [priority, symbol] : constructors_) {
       if (symbol >= file_.symbols.size()) return std::nullopt;
       file_.constructors.push_back(symbol);
+      file_.priorities.push_back(priority);
     }
     return std::move(file_);
   }

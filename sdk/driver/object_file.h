@@ -19,6 +19,7 @@ struct ObjectSymbol {
   enum Flag : std::uint16_t {
     kWeak = 0x1,
     kLocal = 0x2,
+    kHidden = 0x4,
     kUndefined = 0x10,
     kExported = 0x20,
     kExplicitName = 0x40,  // An undefined symbol has another name than its import.
@@ -41,6 +42,7 @@ struct ObjectFile {
   std::vector<ObjectSymbol> symbols;
   // Positions in `symbols`, in the order in which the functions have to run.
   std::vector<std::size_t> constructors;
+  std::vector<std::uint64_t> priorities;  // of `constructors`
   // Only shared objects have this: the paths of the shared objects that they were linked with.
   std::optional<std::vector<std::string>> needed;
 };

@@ -4,12 +4,16 @@
 #include <utility>
 
 #include "dlopen_modules.h"
+#include "jobs.h"
 #include "link_step.h"
 #include "object_file.h"
+#include "shared_archives.h"
 #include "system.h"
 
 namespace backtab {
 namespace {
+
+constexpr const char* kInitializerObject = "shared_libraries.o";
 
 // Removes every `option=VALUE` and `option VALUE`, and returns the values.
 std::vector<std::string> TakeOptions(std::vector<std::string>& arguments,
@@ -47,12 +51,48 @@ std::string SharedObjectLink::Prepare(std::vector<std::string>& arguments) {
   for (const std::string& argument : arguments) {
     if (argument.starts_with("-L")) directories_.push_back(argument.substr(2) + "/");
   }
+  const auto has = [&](const char* option) { return std::ranges::count(arguments, option) > 0; };
+  const bool is_partial = has("--shared") || has("-r") || has("--relocatable");
+  if (is_partial) {
+    for (const LinkerInput& input : LinkerInputs(arguments, libraries_)) {
+      if (!input.is_whole) continue;
+      const std::string own = WithoutStaticLibraries(input.path);
+      if (!own.empty()) arguments[input.argument] = own;
+    }
+    AddLandingPadContext(arguments);
+  }
   if (std::erase(arguments, "--shared") > 0) {
     PrepareSharedObject(arguments);
     return "";
   }
   AddSharedLibraries(arguments);
-  return AddModules(arguments);
+  const std::string problem = AddModules(arguments);
+  return is_partial || !problem.empty() ? problem : AddSharedArchives(arguments);
+}
+
+std::vector<std::string> SharedObjectLink::LeaveOutBrokenMembers(
+    const std::function<bool(const std::string& messages)>& links) {
+  std::vector<std::string> members;
+  for (const LibraryConstructor& constructor : constructors_) {
+    if (std::ranges::count(members, constructor.member) == 0) members.push_back(constructor.member);
+  }
+  const std::string messages = temporary_ / "other-messages";
+  if (members.empty() || !Require(members, false) || !links(messages)) return {};
+  std::vector<std::string> warnings;
+  for (std::vector<std::span<const std::string>> pending = {members}; !pending.empty();) {
+    const std::span<const std::string> some = pending.back();
+    pending.pop_back();
+    if (Require(some, true) && links(messages)) continue;
+    if (!Require(some, false)) return {};
+    if (some.size() == 1) {
+      warnings.push_back("the constructors of " + some[0] + " cannot be linked (" +
+                         FirstLinkerError(read_(messages).value_or("")) +
+                         "), so they do not run; fix that, or remove the file");
+    } else {
+      pending.insert(pending.end(), {some.subspan(some.size() / 2), some.first(some.size() / 2)});
+    }
+  }
+  return warnings;
 }
 
 std::string SharedObjectLink::Finish() const {
@@ -143,11 +183,75 @@ void SharedObjectLink::AddSharedLibraries(std::vector<std::string>& arguments) c
   }
 }
 
-std::string SharedObjectLink::AddModules(std::vector<std::string>& arguments) const {
+// Returns the path of a shared archive's copy for --whole-archive; empty for any other file.
+std::string SharedObjectLink::WithoutStaticLibraries(const std::string& path) {
+  const std::optional<SharedArchive> archive = ReadSharedArchive(path);
+  if (!archive) return "";
+  std::string copy = temporary_ / ("own" + std::to_string(++copies_) + "-" + BaseName(path));
+  // The linker reports a file that could not be written.
+  write_(copy, MakeArchive(std::span(archive->members).first(archive->whole_end)));
+  return copy;
+}
+
+std::string SharedObjectLink::AddSharedArchives(std::vector<std::string>& arguments) {
+  std::string problem;
+  constructors_ = EditSharedArchives(arguments, configuration_, libraries_, temporary_, problem);
+  if (constructors_.empty() || !problem.empty()) return problem;
+  // The linker takes it last, when it has resolved the symbols that the program uses.
+  arguments.insert(arguments.end(), {"--start-lib", temporary_ / kInitializerObject, "--end-lib",
+                                     std::string("--undefined=") + kLibraryInitializer});
+  return Require({}, true) ? "" : "cannot compile the list of the libraries' constructors";
+}
+
+// Changes whether the constructors of `members` are required, and compiles the list of all.
+bool SharedObjectLink::Require(std::span<const std::string> members, bool is_required) {
+  for (LibraryConstructor& constructor : constructors_) {
+    if (std::ranges::count(members, constructor.member) > 0) constructor.is_required = is_required;
+  }
+  return CompileGenerated(temporary_ / kInitializerObject, LibraryInitializerSource(constructors_));
+}
+
+// Returns a value of --dlopen, with a shared object in the place of a shared archive.
+std::string SharedObjectLink::AsModule(const std::string& option,
+                                       const std::vector<std::string>& arguments) {
+  const std::string path = option.substr(option.find('=') + 1);
+  const std::string own = WithoutStaticLibraries(path);
+  if (own.empty()) return option;
+  const std::string module = own + ".so";
+  std::vector<std::string> command = {configuration_.linker, "--relocatable"};
+  for (std::size_t i = 1; i < arguments.size(); ++i) {
+    if (arguments[i - 1] == "-mllvm") command.insert(command.end(), {"-mllvm", arguments[i]});
+  }
+  command.insert(command.end(), {"--whole-archive", own, "--no-whole-archive", path, "-o", module});
+  AddLandingPadContext(command);
+  if (Run(command) != 0 || !write_(module, AsSharedObject(read_(module).value_or(""), {})))
+    return option;
+  return option.substr(0, option.find('=')) + "=" + module;
+}
+
+// Code that catches exceptions uses a thread-local variable of libunwind, which wasm-ld cannot
+// leave undefined in a partial link. In the program, the real one replaces this.
+void SharedObjectLink::AddLandingPadContext(std::vector<std::string>& arguments) const {
+  const std::string object = temporary_ / "landing_pad_context.o";
+  if (CompileGenerated(object, "__attribute__((weak)) __thread void *__wasm_lpad_context[3];"))
+    arguments.insert(arguments.end(), {"--start-lib", object, "--end-lib"});
+}
+
+bool SharedObjectLink::CompileGenerated(const std::string& object, std::string_view source) const {
+  const std::string path = std::filesystem::path(object).replace_extension(".c");
+  std::vector<std::string> compile = configuration_.flags;
+  compile.insert(compile.begin(), configuration_.clang);
+  compile.insert(compile.end(),
+                 {"-w", "-I" + configuration_.runtime + "/include", "-c", path, "-o", object});
+  return write_(path, source) && Run(compile) == 0;
+}
+
+std::string SharedObjectLink::AddModules(std::vector<std::string>& arguments) {
   DlopenRequest request;
   request.modules = TakeOptions(arguments, "--dlopen");
   request.exports = TakeOptions(arguments, "--export-dynamic-symbol");
   if (request.modules.empty() && request.exports.empty()) return "";
+  for (std::string& module : request.modules) module = AsModule(module, arguments);
   request.inputs = InputFiles(arguments, {});
   std::string problem;
   const std::optional<DlopenModules> modules = PrepareDlopenModules(request, read_, problem);
@@ -159,13 +263,8 @@ std::string SharedObjectLink::AddModules(std::vector<std::string>& arguments) co
     arguments.push_back(temporary_ / (std::to_string(i) + "-" + name));
     if (!write_(arguments.back(), modules->objects[i])) return "cannot write " + arguments.back();
   }
-  const std::string source = temporary_ / "dlopen_modules.c";
   arguments.push_back(temporary_ / "dlopen_modules.o");
-  std::vector<std::string> compile = configuration_.flags;
-  compile.insert(compile.begin(), configuration_.clang);
-  compile.insert(compile.end(), {"-w", "-I" + configuration_.runtime + "/include", "-c", source,
-                                 "-o", arguments.back()});
-  if (write_(source, modules->table) && Run(compile) == 0) return "";
+  if (CompileGenerated(arguments.back(), modules->table)) return "";
   return "cannot compile the table of modules for dlopen";
 }
 

@@ -10,12 +10,14 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "archives.h"
 #include "configuration.h"
+#include "shared_archive_link.h"
 
 namespace backtab {
 
@@ -30,6 +32,11 @@ class SharedObjectLink {
 
   // Turns the linker's arguments into ones that wasm-ld understands. Returns a problem, or "".
   std::string Prepare(std::vector<std::string>& arguments);
+  // After wasm-ld has failed: leaves out the members of shared archives that the program does not
+  // use, and whose constructors cannot be linked. `links` runs wasm-ld again, and says whether it
+  // has succeeded. Returns a warning for each, or none if the link fails without them too.
+  std::vector<std::string> LeaveOutBrokenMembers(
+      const std::function<bool(const std::string& messages)>& links);
   // After wasm-ld has succeeded. Returns a problem, or "".
   std::string Finish() const;
 
@@ -38,7 +45,13 @@ class SharedObjectLink {
   std::optional<std::vector<std::string>> NeededBy(const std::string& path) const;
   void PrepareSharedObject(std::vector<std::string>& arguments);
   void AddSharedLibraries(std::vector<std::string>& arguments) const;
-  std::string AddModules(std::vector<std::string>& arguments) const;
+  std::string WithoutStaticLibraries(const std::string& path);
+  std::string AddSharedArchives(std::vector<std::string>& arguments);
+  bool Require(std::span<const std::string> members, bool is_required);
+  std::string AsModule(const std::string& option, const std::vector<std::string>& arguments);
+  void AddLandingPadContext(std::vector<std::string>& arguments) const;
+  bool CompileGenerated(const std::string& object, std::string_view source) const;
+  std::string AddModules(std::vector<std::string>& arguments);
 
   const Configuration& configuration_;
   const std::vector<std::string> libraries_;
@@ -49,6 +62,8 @@ class SharedObjectLink {
   // The output and its dependencies, if that is a shared object.
   std::string shared_object_;
   std::vector<std::string> needed_;
+  std::vector<LibraryConstructor> constructors_;
+  int copies_ = 0;
 };
 
 }  // namespace backtab
