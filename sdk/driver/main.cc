@@ -35,6 +35,7 @@
 #include "narrow_long.h"
 #include "placement.h"
 #include "response_file.h"
+#include "shared_archives.h"
 #include "shared_objects.h"
 #include "system.h"
 
@@ -67,7 +68,15 @@ class Driver {
     if (!Configure()) return 1;
     if (program_.ends_with("-strip")) return Strip(arguments);
     if (arguments.size() > 1 && arguments[0] == "--finish-go") return FinishGo(arguments);
-    const CommandLine command = ParseCommandLine(mode_, ExpandResponseFiles(arguments, ReadFile));
+    const std::vector<std::string> words = ExpandResponseFiles(arguments, ReadFile);
+    if (const auto at = std::ranges::find(words, kSharedArchiveOption); at != words.end()) {
+      const std::string problem = WriteSharedArchive({at + 1, words.end()}, configuration_.prefix);
+      return problem.empty() ? 0 : Fail(problem);
+    }
+    if (std::ranges::count(words, "--scan-modules") > 0) return ScanModules(words);
+    CommandLine command = ParseCommandLine(mode_, words);
+    if (command.action == Action::kLink)
+      command = ParseCommandLine(mode_, WithNeededLibraries(words, configuration_.prefix));
     switches_ = command.passes;
     if (CountsEachRegion(command.arguments, switches_)) switches_.compiles_in_steps = true;
     if (command.warns_of_narrow_long) added_warnings_ = NarrowLongWarnings(command.arguments);
@@ -179,6 +188,19 @@ class Driver {
     clang = Shorten(std::move(clang));
     // A response file has to be removed afterwards.
     return Started(clang[0], temporary_.empty() ? Become(clang) : Run(clang));
+  }
+
+  // --scan-modules SCANNER: has clang-scan-deps print the C++ modules of a compiler's command.
+  int ScanModules(std::vector<std::string> words) {
+    const auto scanner = words.erase(std::ranges::find(words, "--scan-modules"));
+    if (scanner == words.end() || !IsFile(*scanner))
+      return Fail("C++ modules need clang-scan-deps; install it beside " + configuration_.clang);
+    const std::string program = *scanner;
+    words.insert(words.erase(scanner), {"-w", "-Qunused-arguments"});
+    std::vector<std::string> command =
+        ClangArguments(mode_, configuration_, ParseCommandLine(mode_, words), "", "", "");
+    command.insert(command.begin(), {program, "-format=p1689", "--"});
+    return Started(program, Become(command));
   }
 
   // Asks what the command `clang` would run.
@@ -362,6 +384,12 @@ class Driver {
     if (!problem.empty()) return Fail(problem);
     const std::string messages = (temporary_ / "messages").string();
     int status = RunLinkerUntilComplete(arguments, messages);
+    if (status != 0) {
+      const std::vector<std::string> warnings = shared.LeaveOutBrokenMembers(
+          [&](const std::string& file) { return RunLinker(arguments, file) == 0; });
+      for (const std::string& text : warnings) PrintError(program_ + ": warning: " + text + "\n");
+      if (!warnings.empty()) status = RunLinkerUntilComplete(arguments, messages);
+    }
     if (status == 0 && processes != Processes::kNever &&
         (processes == Processes::kAlways ||
          UsesProcesses(ReadFile(LinkerOption(arguments, "-Map")).value_or("")))) {
@@ -453,7 +481,8 @@ class Driver {
         continue;
       }
       const std::optional<std::string> content = ReadFile(argument);
-      if (content && content->starts_with(std::string_view("\0asm\x0d", 5))) {
+      if (content &&
+          (content->starts_with(std::string_view("\0asm\x0d", 5)) || IsSharedArchive(*content))) {
         component = content;
       } else {
         has_other = has_other || content.has_value();
