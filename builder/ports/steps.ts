@@ -26,6 +26,9 @@ const hiddenVariables = [
   'DESTDIR',
 ];
 
+/** CMake would find the user's libraries through these, which are in no key. */
+const SEARCH_PATH = /^CMAKE_(PREFIX|LIBRARY|INCLUDE)_PATH$|^(?!PYENV_).+_ROOT$/;
+
 /** OpenSSL records when it was built, and takes 0 for "now". The order of globs follows the locale. */
 export const fixedVariables = { SOURCE_DATE_EPOCH: '1', LC_COLLATE: 'C' };
 
@@ -59,7 +62,7 @@ export async function runStep(
   flags: NodeJS.ProcessEnv,
 ): Promise<void> {
   const env = {
-    ...process.env,
+    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !SEARCH_PATH.test(name))),
     ...Object.fromEntries(hiddenVariables.map((name) => [name, undefined])),
     ...flags,
     MAKEFLAGS: `-j${process.env['BACKTAB_JOBS'] || availableParallelism()}`,
