@@ -3,7 +3,7 @@
 #   cmake -S . -B build -DCMAKE_TOOLCHAIN_FILE=…/sdk/cmake/backtab.cmake
 #
 # Executables are named NAME.wasm; ctest runs them with `backtab run`. `./backtab setup` must have
-# been run. Libraries are found in the prefix of `backtab port` and below CMAKE_FIND_ROOT_PATH.
+# been run. See docs/guide/build-systems.md.
 cmake_minimum_required(VERSION 3.20)
 
 set(CMAKE_SYSTEM_NAME Linux)
@@ -34,7 +34,7 @@ if(NOT EXISTS "${backtab_toolchain}/driver.conf")
 endif()
 file(STRINGS "${backtab_toolchain}/driver.conf" backtab_configuration ENCODING UTF-8)
 foreach(backtab_line IN LISTS backtab_configuration)
-  if(backtab_line MATCHES "^(archiver|names|prefix|ranlib|runtime|sysroot)=(.*)$")
+  if(backtab_line MATCHES "^(archiver|flags|names|prefix|ranlib|runtime|sysroot)=(.*)$")
     set(backtab_${CMAKE_MATCH_1} "${CMAKE_MATCH_2}")
   endif()
 endforeach()
@@ -44,6 +44,11 @@ set(CMAKE_CXX_COMPILER "${backtab_toolchain}/bin/backtab-c++${backtab_suffix}")
 set(CMAKE_ASM_COMPILER "${backtab_toolchain}/bin/backtab-cc${backtab_suffix}")
 set(CMAKE_AR "${backtab_archiver}" CACHE FILEPATH "Archiver")
 set(CMAKE_RANLIB "${backtab_ranlib}" CACHE FILEPATH "Archive indexer")
+# CMake uses these for link-time optimization.
+foreach(backtab_language IN ITEMS ASM C CXX)
+  set(CMAKE_${backtab_language}_COMPILER_AR "${backtab_archiver}")
+  set(CMAKE_${backtab_language}_COMPILER_RANLIB "${backtab_ranlib}")
+endforeach()
 set(CMAKE_NM "${backtab_names}" CACHE FILEPATH "Symbol lister")
 set(CMAKE_STRIP "${backtab_toolchain}/bin/wasm32-unknown-linux-musl-strip${backtab_suffix}" CACHE FILEPATH "Stripper")
 
@@ -55,6 +60,9 @@ set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 set(CMAKE_FIND_ROOT_PATH_MODE_INCLUDE ONLY)
 set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
 set(CMAKE_FIND_ROOT_PATH_MODE_PACKAGE ONLY)
+include("${CMAKE_CURRENT_LIST_DIR}/prefixes.cmake")
+
+set(BACKTAB_SHARED_AS_STATIC OFF CACHE BOOL "Treat SHARED and MODULE libraries as STATIC ones")
 
 set(backtab_runs_in "$ENV{BACKTAB_RUNTIME}")
 if(NOT backtab_runs_in)

@@ -93,7 +93,7 @@ END
   package_config=$(command -v pkg-config || echo pkg-config)
   generate bin/pkg-config <<END
 #!/bin/sh
-export PKG_CONFIG_LIBDIR=$prefix/lib/pkgconfig:$prefix/share/pkgconfig
+export PKG_CONFIG_LIBDIR="\${BACKTAB_CMAKE_PKG_CONFIG_PATH-}"$prefix/lib/pkgconfig:$prefix/share/pkgconfig
 export PKG_CONFIG_PATH="\${BACKTAB_PKG_CONFIG_PATH-}"
 unset PKG_CONFIG_SYSROOT_DIR
 exec '$package_config' --static "\$@"
@@ -151,6 +151,7 @@ if(backtab_position EQUAL -1)
   set(ENV{PATH} "$cross/path:\$ENV{PATH}")
 endif()
 set(backtab_runners "$cross/bin")
+set(backtab_own_prefix "$prefix")
 include([==[$(dirname "$cross_sources")/cmake/backtab.cmake]==])
 set(CMAKE_C_COMPILER "$CC")
 set(CMAKE_CXX_COMPILER "$CXX")
@@ -194,7 +195,7 @@ enter_cross_environment() {
   PKG_CONFIG_FOR_BUILD=$(command -v pkg-config || echo pkg-config)
   export PKG_CONFIG_FOR_BUILD
   export_binary_tools
-  unset LD PKG_CONFIG_PATH PKG_CONFIG_LIBDIR CMAKE_PREFIX_PATH
+  unset LD PKG_CONFIG_PATH PKG_CONFIG_LIBDIR
   generate_tools
   enter_running_environment
   generate_meson_file

@@ -2,7 +2,13 @@
 set(CMAKE_C_COMPILER_LAUNCHER ${CMAKE_CURRENT_LIST_DIR}/launcher.sh)
 set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_LIST_DIR}/launcher.sh)
 add_compile_options(-Wdate-time -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
-if(NOT CMAKE_CROSSCOMPILING)
+if(CMAKE_CROSSCOMPILING)
+  # The toolchain file's rules name its directories for clangd, and ccache would make those relative.
+  foreach(language IN ITEMS C CXX)
+    set(CMAKE_${language}_COMPILE_OBJECT
+      "<CMAKE_${language}_COMPILER> <DEFINES> <INCLUDES> <FLAGS> -o <OBJECT> -c <SOURCE>")
+  endforeach()
+else()
   # A debugger that runs in the root of any checkout finds the sources.
   add_compile_options(-fdebug-prefix-map=${CMAKE_SOURCE_DIR}=/proc/self/cwd)
 endif()
