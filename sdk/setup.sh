@@ -10,6 +10,7 @@
 # For working on backtab itself:
 #   cmake         CMake, which `toolchain` includes
 #   tests         the Debian packages that the tests use: GoogleTest, redis-cli and so on
+#   build-systems  the newest CMake and Ninja, Conan and vcpkg from conda-forge, and clangd
 #   gallery       the tools that ports are built with: Meson, Autotools, pkg-config and so on
 #   llhttp, mbedtls   the libraries that raftd is built with
 #   nats, postgres, etcd-server   these servers, unpacked in .toolchain/; `servers` is nginx and memcached

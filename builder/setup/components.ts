@@ -154,6 +154,7 @@ const buildTools =
   'bzip2 zstd openssl meson ninja-build=ninja pkgconf=pkg-config tcl=tclsh autoconf';
 const galleryTools =
   'automake libtool=libtoolize libzmq3-dev=/usr/include/zmq.h openssh-client=ssh';
+const buildSystems = 'cmake=4.4.4 ninja=1.13.2 conan=2.26.2 vcpkg=2023.04.15';
 const webServers = ['nginx', 'memcached'];
 const condaLlvm = `clang=${oldestLlvm} lld=${oldestLlvm} llvm-tools=${oldestLlvm}`;
 const minimal = `nodejs=20 ${condaLlvm} firefox gtk3 alsa-lib`;
@@ -180,6 +181,10 @@ export const developmentComponents: Record<string, Component> = {
       if (!fs.existsSync(steps.path('llvm')))
         link(`/usr/lib/llvm-${await debianLlvm(steps)}`, steps.path('llvm'));
     },
+  },
+  'build-systems': {
+    needs: async (steps) => absent(`clangd clangd-${await debianLlvm(steps)} git zip unzip`),
+    install: (steps) => fromConda(steps, 'build-systems', buildSystems),
   },
   gallery: { needs: () => absent(`${buildTools} ${galleryTools}`) },
   llhttp: { install: downloaded('llhttp', 'llhttp', fetchLlhttp) },
