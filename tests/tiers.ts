@@ -32,6 +32,13 @@ const page = node('page', 'tests/e2e/page', {
   env: wholeChromium,
 });
 const goFirst = node('go', 'tests/go/{runtime,server}', { needs, setup: ['go'], seconds: 40 });
+const buildSystems = node('build-systems', 'sdk/tests/build-systems/*', {
+  long,
+  needs,
+  ofCheckout,
+  setup: ['build-systems'],
+  seconds: 40,
+});
 /** The unit tests of `sanitized`, built by g++. */
 const native: Part = {
   name: 'native',
@@ -165,9 +172,10 @@ export const tiers: Record<string, Part[]> = {
   ],
   integration: [
     ...withLong(
-      node('sdk', 'sdk/**/*', { needs, ofCheckout }),
+      node('sdk', 'sdk/**/*', { needs, ofCheckout, except: buildSystems.files }),
       'sdk/tests/{cmake,continuations,dwarf,large-functions,programs,reentry,wasm-driver}',
     ),
+    buildSystems,
     slowNats,
     node('conformance', 'tests/conformance/**/*', { seconds: 30 }),
     ...withLong(node('nodejs', 'tests/nodejs/*'), 'tests/nodejs/{example,host-directory,stuck}', {
