@@ -15,8 +15,12 @@ foreach(name ${usable.join(' ')} native)
   report(\${name})
 endforeach()
 find_package(root)
+set(vendored NOTFOUND)
+find_path(vendored a.c DOC "" HINTS "[KEY\\\\Name]" \${PROJECT_SOURCE_DIR})
+find_file(uncached a.c PATHS \${CMAKE_BINARY_DIR}/.. NO_CACHE)
+message(STATUS "own \${vendored} \${uncached}")
 find_library(library NAMES root native lmdb)
-find_path(header NAMES root.h native.h lmdb.h)
+find_path(header NAMES root.h native.h lmdb.h a.c HINTS /usr/include \${CMAKE_SOURCE_DIR}${'/..'.repeat(9)})
 find_package(GTest QUIET CONFIG)
 message(STATUS "others \${library} \${header} \${GTest_DIR}")
 find_package(PkgConfig)
@@ -51,6 +55,7 @@ find_path(${name}_header ${name}.h)`,
       assert.match(output, new RegExp(`found ${name} 1 .*/lib${name}\\.a .*/${name}/include\n`));
     assert.match(output, /not searching .*native, because .*libnative\.a was not compiled/);
     assert.match(output, /found native 0/);
+    assert.match(output, /own (\/.*) \1\/a\.c\n/);
     assert.match(output, /others library-NOTFOUND header-NOTFOUND GTest_DIR-NOTFOUND/);
     if (setup.isWrapped) assert.match(output, /pkg-config 1\/\n/);
   });

@@ -1,0 +1,33 @@
+# Lets find_path and find_file follow HINTS and PATHS into the project's own directories. Making the
+# whole project a root would instead pass off its include directory as the system's.
+if(COMMAND _find_path OR COMMAND _find_file)
+  return()
+endif()
+
+# These are functions, because a macro would evaluate backslashes and drop empty arguments.
+foreach(backtab_command IN ITEMS find_file find_path)
+  function(${backtab_command})
+    set(backtab_arguments "")
+    math(EXPR backtab_last "${ARGC} - 1")
+    foreach(backtab_index RANGE ${backtab_last})
+      string(APPEND backtab_arguments " \"\${ARGV${backtab_index}}\"")
+      foreach(backtab_tree IN ITEMS CMAKE_SOURCE_DIR CMAKE_BINARY_DIR PROJECT_SOURCE_DIR)
+        string(FIND "${ARGV${backtab_index}}/" "${${backtab_tree}}/" backtab_position)
+        if(${backtab_tree} AND backtab_position EQUAL 0)
+          get_filename_component(backtab_directory "${ARGV${backtab_index}}" ABSOLUTE)
+          # With "..", a path may lead to this machine's headers.
+          if(NOT backtab_directory MATCHES "^/(usr(/local)?(/include)?)?$")
+            list(APPEND CMAKE_FIND_ROOT_PATH "${backtab_directory}")
+          endif()
+          break()
+        endif()
+      endforeach()
+    endforeach()
+    cmake_language(EVAL CODE "_${CMAKE_CURRENT_FUNCTION}(${backtab_arguments})")
+    if("${${ARGV0}}" STREQUAL "$CACHE{${ARGV0}}")
+      unset(${ARGV0} PARENT_SCOPE)
+    else()
+      set(${ARGV0} "${${ARGV0}}" PARENT_SCOPE)
+    endif()
+  endfunction()
+endforeach()
