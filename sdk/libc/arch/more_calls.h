@@ -9,6 +9,7 @@
 #define __NR_fadvise64 __NR_fadvise64_64
 #define __NR_fcntl __NR_fcntl64
 #define __NR_ftruncate __NR_ftruncate64
+#define __NR_io_pgetevents __NR_io_pgetevents_time64
 #define __NR_mq_timedreceive __NR_mq_timedreceive_time64
 #define __NR_mq_timedsend __NR_mq_timedsend_time64
 #define __NR_ppoll __NR_ppoll_time64
@@ -26,6 +27,7 @@
 #define __NR_utimensat __NR_utimensat_time64
 
 // syscall() serves these through the library's functions.
+#define __NR_io_getevents 4
 #define __NR_access 1024
 #define __NR_dup2 1025
 #define __NR_fstat 1026

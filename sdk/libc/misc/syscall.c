@@ -76,6 +76,8 @@ static long Call(long number, const long *a) {
       return getrlimit(a[0], second);
     case __NR_gettimeofday:
       return gettimeofday(first, second);
+    case __NR_io_getevents:
+      return __syscall_ret(__syscall(SYS_io_pgetevents_time64, a[0], a[1], a[2], a[3], a[4], 0));
     case __NR_lstat:
       return lstat(first, second);
     case __NR_mmap: {
