@@ -3,9 +3,11 @@
 //
 // usage: disk-bugs NAME buggy|correct
 #include <fcntl.h>
+#include <linux/aio_abi.h>
 #include <pthread.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -354,6 +356,37 @@ void SyncFileRange() {
   KeepLog(append, O_APPEND);
 }
 
+// Returns the result of one request of native AIO.
+int64_t Await(int file, iocb request) {
+  static aio_context_t context = 0;
+  if (context == 0) Require(syscall(SYS_io_setup, 1, &context) == 0, "io_setup works");
+  request.aio_fildes = file;
+  iocb* list = &request;
+  io_event event{};
+  Require(syscall(SYS_io_submit, context, 1L, &list) == 1 &&
+              syscall(SYS_io_getevents, context, 1L, 1L, &event, nullptr) == 1,
+          "the request completes");
+  return event.res;
+}
+
+// A completed write is durable only by its flag, or after a request to sync.
+template <int kFlag>
+void UnsyncedAio() {
+  KeepLog([](int log, const std::string& value, size_t offset) {
+    iocb write{}, sync{};
+    write.aio_lio_opcode = IOCB_CMD_PWRITE;
+    write.aio_buf = reinterpret_cast<uintptr_t>(value.data());
+    write.aio_nbytes = value.size();
+    write.aio_offset = static_cast<int64_t>(offset);
+    write.aio_rw_flags = buggy ? 0 : kFlag;
+    sync.aio_lio_opcode = IOCB_CMD_FDSYNC;
+    while (Await(log, write) != std::ssize(value) ||
+           (kFlag == 0 && !buggy && Await(log, sync) != 0)) {
+      usleep(1000);
+    }
+  });
+}
+
 // A kill can end a write at the boundary of a page, and nowhere else.
 void CutRecord() {
   const size_t record_size = buggy ? 1000 : 2048;
@@ -457,6 +490,8 @@ constexpr struct {
     {"write-flag-of-header", SyncedHeader<0, RWF_DSYNC>},
     {"msync-of-other-page", MsyncOfOtherPage},
     {"sync-file-range", SyncFileRange},
+    {"missing-aio-flag", UnsyncedAio<RWF_DSYNC>},
+    {"missing-aio-sync", UnsyncedAio<0>},
     {"cut-record", CutRecord},
     {"split-record", SplitRecord},
     {"late-group-commit", LateGroupCommit},

@@ -29,6 +29,8 @@ const pairs: [string, FaultFamily, RegExp, FaultFamily[]?][] = [
   ['ignored-sync-error', 'disk', /the log has what was promised/],
   ['ignored-short-write', 'disk', /the log has what was promised/],
   ['missing-sync-flag', 'power', /the log has what was promised/],
+  ['missing-aio-flag', 'power', /the log has what was promised/],
+  ['missing-aio-sync', 'power', /the log has what was promised/],
   ['sync-of-root-only', 'power', /the log has what was promised/],
   ['missing-msync', 'power', /the log has what was promised/],
   ['header-before-data', 'kill', /a counted slot is filled/, ['threads', 'kill']],

@@ -33,6 +33,10 @@ class IoVector {
   size_t remaining() const { return remaining_; }
   size_t done() const { return done_; }
 
+  // Whether the write goes to the end of a regular file, as with O_APPEND.
+  bool appends() const { return appends_; }
+  void set_appends(bool appends) { appends_ = appends; }
+
   // The bytes from the cursor on that one Fill or Drain can move; 0 only if none remain.
   size_t contiguous() const;
 
@@ -75,6 +79,7 @@ class IoVector {
   long Close(uint8_t* window, WindowUse use, long moved);
 
   bool in_kernel_ = false;
+  bool appends_ = false;
   Segment current_{};         // what is left of the segment at the cursor
   Vector<Segment> segments_;  // empty for a single buffer
   size_t next_ = 0;           // the segment after the current one

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "fd/table.h"
+#include "fd/transfer_flags.h"
 #include "system_call.h"
 
 namespace kernel {
@@ -15,14 +16,9 @@ enum class Direction : bool { kRead, kWrite };
 // In place of an offset: the call uses and moves the file's position.
 constexpr int64_t kAtPosition = -1;
 
-// The flags of preadv2 and pwritev2 that are supported: RWF_HIPRI, RWF_DSYNC and RWF_SYNC.
-constexpr int kHighPriority = 1;
-constexpr int kDataSync = 2;
-constexpr int kSync = 4;
-
 // `Address` is that of a buffer or of segments.
 template <Direction kDirection, typename Address>
-long Transfer(int descriptor, Address address, size_t size, int64_t offset) {
+long Transfer(int descriptor, Address address, size_t size, int64_t offset, bool appends = false) {
   const Ref<File> file = GetFile(descriptor);
   if (!file) return -EBADF;
   IoVector vector;
@@ -37,6 +33,7 @@ long Transfer(int descriptor, Address address, size_t size, int64_t offset) {
   if (kDirection == Direction::kRead) {
     return offset == kAtPosition ? file->Read(vector) : file->ReadAt(vector, offset);
   }
+  vector.set_appends(appends);
   return offset == kAtPosition ? file->Write(vector) : file->WriteAt(vector, offset);
 }
 
@@ -89,21 +86,20 @@ SYSTEM_CALL(pwritev,
 }
 
 SYSTEM_CALL(preadv2, (int descriptor, Segments segments, size_t count, uint32_t low, uint32_t high,
-                      int flags)) {
+                      TransferFlags flags)) {
   if (Join(low, high) < kAtPosition) return -EINVAL;
-  if ((flags & ~(kHighPriority | kDataSync | kSync)) != 0) return -EOPNOTSUPP;
+  RETURN_IF_ERROR(flags.Check());
   return Transfer<Direction::kRead>(descriptor, segments, count, Join(low, high));
 }
 
 SYSTEM_CALL(pwritev2, (int descriptor, Segments segments, size_t count, uint32_t low, uint32_t high,
-                       int flags)) {
+                       TransferFlags flags)) {
   if (Join(low, high) < kAtPosition) return -EINVAL;
-  if ((flags & ~(kHighPriority | kDataSync | kSync)) != 0) return -EOPNOTSUPP;
+  RETURN_IF_ERROR(flags.Check());
   const Ref<File> file = GetFile(descriptor);
-  const long written = Transfer<Direction::kWrite>(descriptor, segments, count, Join(low, high));
-  if (written <= 0 || (flags & (kDataSync | kSync)) == 0) return written;
-  RETURN_IF_ERROR(file->SyncLastWrite((flags & kSync) == 0));
-  return written;
+  const long written =
+      Transfer<Direction::kWrite>(descriptor, segments, count, Join(low, high), flags.appends());
+  return written > 0 ? flags.FinishWrite(*file, written) : written;
 }
 
 SYSTEM_CALL(_llseek,

@@ -125,7 +125,7 @@ class RegularFile final : public PathFile {
     // Mappings that existed before F_SEAL_FUTURE_WRITE still write to the inode.
     const int* const seals = inode().seals();
     if (seals != nullptr && (*seals & (F_SEAL_WRITE | F_SEAL_FUTURE_WRITE)) != 0) return -EPERM;
-    const bool appends = (flags() & O_APPEND) != 0;
+    const bool appends = (flags() & O_APPEND) != 0 || vector.appends();
     const int64_t start = appends ? inode().Size() : position;
     RETURN_IF_ERROR(start);
     RETURN_IF_ERROR(LimitWrite(vector, start, LargestSize(inode())));

@@ -1,4 +1,4 @@
-// eventfd: a counter that can be waited for.
+#include "ipc/eventfd.h"
 
 #include <sys/eventfd.h>
 
@@ -40,6 +40,11 @@ class EventFd final : public File {
     return sizeof value;
   }
 
+  void Increment() {
+    if (count_ < kLargestCount) ++count_;
+    waiters().Notify(kReadable);
+  }
+
   int64_t Seek(int64_t /*offset*/, int /*whence*/) override { return 0; }
 
   Events Readiness(Events /*interest*/) override {
@@ -54,6 +59,8 @@ class EventFd final : public File {
 };
 
 }  // namespace
+
+void IncrementEventFd(File& file) { static_cast<EventFd&>(file).Increment(); }
 
 SYSTEM_CALL(eventfd2, (unsigned count, int flags)) {
   if ((flags & ~(EFD_CLOEXEC | EFD_NONBLOCK | EFD_SEMAPHORE)) != 0) return -EINVAL;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "fd/aio_context.h"
 #include "fs/path_walk.h"
 #include "shared/process/ending.h"
 #include "shared/process/executable.h"
@@ -101,6 +102,7 @@ long Execute(int descriptor, UserAddress path, User<UserAddress> arguments,
   Thread& thread = CurrentThread();
   ResetThread(thread);
   DeletePosixTimers(process);
+  AioContext::DestroyAll();
   process.arguments = ToArguments(command);
   process.executable = std::move(executable.file);
   process.has_called_exec = true;
