@@ -30,7 +30,6 @@ const data = [
 
 /** The cases that do not pass here, with their causes. */
 const excluded: Record<string, string> = {
-  '/converter-input-stream/charset/fallbacks': "musl's iconv replaces what it cannot convert",
   '/fileutils/mkdir-with-parents': 'modes are not enforced, so it can create /usr',
   '/option/arg/repetition/locale': 'musl accepts de_DE, but has no decimal comma',
 };

@@ -15,9 +15,7 @@ programs() {
   local target=$out/php-8.4-full
   compile -fno-exceptions -c "$ports/php-8.4/main.cc" -o dispatch.o
   compile -fno-exceptions -c "$port/icu_data.cc" -o icu_data.o
-  # shellcheck source=../iconv/link.sh
-  . "$ports/iconv/link.sh"
-  make -f "$port/program.mk" "ports=$ports" "ZEND_EXTRA_LIBS=${iconv_wrapper[*]}" php.wasm
+  make -f "$port/program.mk" "ports=$ports" php.wasm
   mkdir -p "$target" icu/icudt76l
   mv php.wasm "$target"
 

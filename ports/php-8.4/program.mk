@@ -29,4 +29,4 @@ callers = $(filter-out $(leaves),$(linked)) dispatch.o libxml2 libsqlite3 libpq 
 
 php.wasm: dispatch.o $(linked)
 	$(CC) $(CFLAGS_CLEAN) $(filter-out %.so,$^) -Wl,--dlopen=fpm.so -Wl,--dlopen=opcache.so \
-	  -Wl,--wrap=__main_argc_argv $(addprefix -ffork-in=,$(callers)) $(EXTRA_LIBS) $(ZEND_EXTRA_LIBS) -o $@
+	  -Wl,--wrap=__main_argc_argv $(addprefix -ffork-in=,$(callers)) $(EXTRA_LIBS) -o $@

@@ -36,8 +36,6 @@ build() {
 
 programs() {
   compile -fno-exceptions -c "$port/main.cc" -o dispatch.o
-  # shellcheck source=../iconv/link.sh
-  . "$ports/iconv/link.sh"
-  make -f "$port/program.mk" "ZEND_EXTRA_LIBS=${iconv_wrapper[*]}" php.wasm
+  make -f "$port/program.mk" php.wasm
   finish php.wasm
 }

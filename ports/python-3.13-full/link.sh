@@ -8,9 +8,6 @@ mapfile -t python_modules < <(
 # psycopg 3 calls libpq through ctypes, and libpq calls it back with notices.
 python_modules+=('-Wl,--export-dynamic-symbol='{'PQ*',fdopen} -ffork-in=libpq)
 python_modules+=(-l{freetype,png,jpeg,webpdemux,webpmux,webp,sharpyuv,exslt,xslt,xml2,argon2})
-# shellcheck source=../iconv/link.sh
-. "$ports/iconv/link.sh"
-python_modules+=("${iconv_wrapper[@]}")
 # lxml's libraries call back into Python. Through cffi any library can, so fork has to fail in its callbacks.
 python_modules+=(-ffork-in=lib{xml2,xslt,exslt} -ffork-in=except:{invoke_callback,cffi_call_python})
 # cffi's examples and tests use these.

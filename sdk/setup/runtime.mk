@@ -27,11 +27,13 @@ libc_flags := $(target) $(warnings) -std=gnu17 -O2 -ffreestanding -fno-strict-al
   $(addprefix -isystem ,sysroot/src/arch $(musl)/arch/generic $(musl)/src/include \
     $(musl)/src/internal $(musl) sysroot/include sysroot/src/dlmalloc)
 cpp_flags := $(target) $(warnings) -std=c++20 -stdlib++-isystem sysroot/include/c++/v1
+# Such code must need nothing of libc++.a.
+libc_cpp_flags := $(cpp_flags) -O2 -fno-exceptions '-D_LIBCPP_VERBOSE_ABORT(...)=__builtin_trap()'
 kernel_flags := $(cpp_flags) -Os -DNDEBUG -fno-exceptions -fno-rtti -fno-threadsafe-statics \
   -fno-c++-static-destructors -fvisibility=hidden -mgc -Isdk/kernel -I. \
   '-D_LIBCPP_VERBOSE_ABORT(...)=__builtin_trap()' -D_LIBCPP_REMOVE_TRANSITIVE_INCLUDES
 
-libc_sources := $(sort $(wildcard sdk/libc/*/*.c sdk/libc/*/*.S))
+libc_sources := $(sort $(wildcard sdk/libc/*/*.c sdk/libc/*/*.cc sdk/libc/*/*.S))
 kernel_sources := $(shell find sdk/kernel/ \( -name '*.cc' -o -name '*.S' \) \
   -not -name '*_test.cc' -not -path '*/testing/*' | sort)
 headers := $(shell find $(includes) /dev/null -type f | sort)
@@ -89,7 +91,7 @@ first: kernel.pch
 	printf '#include "%s"\n' $(kernel_headers) >common.h
 	$(precompile) -include-pch kernel.pch common.h -o common.pch
 	$(call compile_together,$(filter-out %/shared/entry.cc,$(filter %.cc,$(kernel_sources))),$(kernel_flags) -include-pch common.pch)
-	$(call compile_together,$(filter-out %.S %/syscall.c,$(libc_sources)),$(libc_flags) -mgc)
+	$(call compile_together,$(filter-out %.S %.cc %/syscall.c,$(libc_sources)),$(libc_flags) -mgc)
 
 # ---- The kernel ----
 kernel.pch: sdk/setup/kernel_headers.h $(rules)
@@ -155,7 +157,7 @@ $(out)/processes_type.o: sdk/kernel/shared/host/instances.wit sdk/link/component
 
 # ---- The C library ----
 $(libc_objects): $(rules) headers.list
-	$(clang) $(libc_flags) -mgc -MD -MP -c $(source) -o $@
+	$(clang) $(if $(filter %.cc,$(source)),$(libc_cpp_flags),$(libc_flags)) -mgc -MD -MP -c $(source) -o $@
 libc/misc.syscall.o: calls.checked
 
 # A source replaces musl's of the same base name.

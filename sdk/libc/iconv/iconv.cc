@@ -20,8 +20,8 @@
 #include "transliterations.h"
 
 extern "C" {
-decltype(iconv) __real_iconv;
-decltype(iconv_open) __real_iconv_open;
+decltype(iconv) __musl_iconv;
+decltype(iconv_open) __musl_iconv_open;
 }
 
 namespace {
@@ -53,7 +53,7 @@ struct Buffer {
 };
 
 size_t Musl(iconv_t converter, Buffer& in, Buffer& out) {
-  return __real_iconv(converter, &in.next, &in.left, &out.next, &out.left);
+  return __musl_iconv(converter, &in.next, &in.left, &out.next, &out.left);
 }
 
 // The name of an encoding as musl has it: only its letters in lower case, and its digits.
@@ -161,7 +161,7 @@ Decoded DecodeLongGb18030(Buffer in) {
   char bytes[] = {
       static_cast<char>(0x81 + number / 12600), static_cast<char>('0' + number / 1260 % 10),
       static_cast<char>(0x81 + number / 10 % 126), static_cast<char>('0' + number % 10)};
-  return Decode(__real_iconv_open("wchart", "gb18030"), {bytes, sizeof bytes});
+  return Decode(__musl_iconv_open("wchart", "gb18030"), {bytes, sizeof bytes});
 }
 
 class Converter {
@@ -180,14 +180,14 @@ class Converter {
   }
 
   bool Open() {
-    direct_ = __real_iconv_open(to_.stateless.text(), from_.stateless.text());
+    direct_ = __musl_iconv_open(to_.stateless.text(), from_.stateless.text());
     if (direct_ != NoConverter()) return true;
     // musl reads GBK, Big5 and EUC-KR, but cannot write them, and libxml2 opens both directions.
     // Their ASCII is enough for its character references. A suffix would drop all other text.
     if (ignores_ || transliterates_) return false;
-    if (__real_iconv_open("utf8", to_.stateless.text()) == NoConverter()) return false;
+    if (__musl_iconv_open("utf8", to_.stateless.text()) == NoConverter()) return false;
     to_.stateless = Name("ascii");
-    direct_ = __real_iconv_open("ascii", from_.stateless.text());
+    direct_ = __musl_iconv_open("ascii", from_.stateless.text());
     return direct_ != NoConverter();
   }
 
@@ -247,14 +247,14 @@ class Converter {
     char name[8];
     stpcpy(stpcpy(name, from_.name.text()), is_little ? "le" : "be");
     from_.stateless = Name(name);
-    direct_ = __real_iconv_open(to_.stateless.text(), name);
+    direct_ = __musl_iconv_open(to_.stateless.text(), name);
     decoder_ = nullptr;
   }
 
   int ConvertSequence(Buffer& in, Buffer& out, size_t& losses) {
     // Most converters never get here, and opening takes longer than converting a word.
-    if (!decoder_) decoder_ = __real_iconv_open("wchart", from_.stateless.text());
-    if (!encoder_) encoder_ = __real_iconv_open(to_.stateless.text(), "wchart");
+    if (!decoder_) decoder_ = __musl_iconv_open("wchart", from_.stateless.text());
+    if (!encoder_) encoder_ = __musl_iconv_open(to_.stateless.text(), "wchart");
     const Decoded decoded = from_.has_shifts ? ReadShifted(in) : Read(in);
     int error = decoded.error ? decoded.error : Write({decoded.text, decoded.length}, out);
     if (error == EILSEQ) {
@@ -385,7 +385,7 @@ class Converter {
 
 extern "C" {
 
-iconv_t __wrap_iconv_open(const char* to, const char* from) {
+iconv_t iconv_open(const char* to, const char* from) {
   const int earlier_error = errno;
   Converter converter(to, from);
   if (!converter.Open()) {
@@ -393,12 +393,12 @@ iconv_t __wrap_iconv_open(const char* to, const char* from) {
     return NoConverter();
   }
   errno = earlier_error;
-  // PHP is linked without the C++ library.
+  // C programs are linked without the C++ library.
   void* const memory = malloc(sizeof converter);
   return memory ? new (memory) Converter(converter) : NoConverter();
 }
 
-size_t __wrap_iconv(iconv_t handle, char** in, size_t* in_left, char** out, size_t* out_left) {
+size_t iconv(iconv_t handle, char** in, size_t* in_left, char** out, size_t* out_left) {
   if (handle == NoConverter()) {
     errno = EBADF;
     return kFailed;
@@ -427,7 +427,7 @@ size_t __wrap_iconv(iconv_t handle, char** in, size_t* in_left, char** out, size
   return error ? kFailed : losses;
 }
 
-int __wrap_iconv_close(iconv_t handle) {
+int iconv_close(iconv_t handle) {
   if (handle == NoConverter()) {
     errno = EBADF;
     return -1;
