@@ -17,6 +17,7 @@ import { requirePackageLists } from './system-packages.ts';
 const sysrootVersion = '5';
 
 const musl = { name: 'musl', release: 'sid' };
+const tzdata = { name: 'tzdata', release: 'bookworm', isBinary: true };
 
 /** The packages that the sysroot is made of. */
 export const sysrootSources = [
@@ -26,6 +27,7 @@ export const sysrootSources = [
     release: 'sid',
     isBinary: true,
   })),
+  tzdata,
 ];
 
 /** The first line of a compiler's `--version`, which names its build. */
@@ -42,7 +44,8 @@ function keyOf(steps: Steps, llvm: Llvm, checksums: readonly string[]): string {
   const sdk = join(steps.root, 'sdk');
   const files = [
     ...filesBelow(join(sdk, 'libc/arch')).map((file) => `libc/arch/${file}`),
-    ...['libc/omitted.txt', 'setup/target.flags'],
+    ...filesBelow(join(sdk, 'libcxx/include')).map((file) => `libcxx/include/${file}`),
+    ...['libc/omitted.txt', 'libcxx/built_in_zones.h', 'setup/target.flags'],
     ...['build-musl.sh', 'build-libcxx.sh', 'compile-many.sh'],
   ];
   return digest(
@@ -54,8 +57,8 @@ function keyOf(steps: Steps, llvm: Llvm, checksums: readonly string[]): string {
 }
 
 /**
- * Unpacks musl, Linux's headers, wasi-libc for its description of WASI, and emscripten for the sources
- * of libc++ and dlmalloc. Resolves to their lines in `versions`.
+ * Unpacks musl, Linux's headers, wasi-libc for its description of WASI, emscripten for the sources
+ * of libc++ and dlmalloc, and tzdata. Resolves to their lines in `versions`.
  */
 async function unpackLibraries(steps: Steps): Promise<string> {
   const version = await steps.fetch('sysroot/src/musl', musl);
@@ -64,7 +67,8 @@ async function unpackLibraries(steps: Steps): Promise<string> {
   return `musl: ${version}
 Linux headers: ${await steps.fetchSid('linux-libc-dev')}
 wasi-libc: ${await steps.fetchSid('wasi-libc')}, for its bindings
-emscripten: ${await steps.fetchSid('emscripten', undefined, parts)}, for libc++ and dlmalloc`;
+emscripten: ${await steps.fetchSid('emscripten', undefined, parts)}, for libc++ and dlmalloc
+tzdata: ${await steps.fetch('tzdata', tzdata)}, for <chrono>`;
 }
 
 /** Unpacks parts of LLVM's sources of this version, or of the next if Debian has dropped them. */
@@ -79,8 +83,9 @@ export async function downloadLlvm(steps: Steps, major: number, patterns: string
 async function buildLibcxx(steps: Steps, llvm: Llvm, emscripten: string): Promise<string> {
   say('building libc++ with exceptions (half a minute)');
   const [script, env] = [join(steps.root, 'sdk/build-libcxx.sh'), environment(llvm)];
+  const directories = [steps.scratch('sysroot'), steps.scratch('tzdata/usr/share/zoneinfo')];
   const build = (sources: string): Promise<void> =>
-    steps.run('libc++ could not be built', [script, sources, steps.scratch('sysroot')], { env });
+    steps.run('libc++ could not be built', [script, sources, ...directories], { env });
   await build(emscripten).catch(async (error: unknown) => {
     // The locked sources are known to work, and another library must not be stored under their key.
     const request = { name: 'emscripten', release: 'sid', isBinary: true };
