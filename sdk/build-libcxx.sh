@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# build-libcxx.sh SOURCES SYSROOT
+# build-libcxx.sh SOURCES SYSROOT ZONEINFO
 #
 # Builds libc++, libc++abi and libunwind with WebAssembly exceptions, RTTI, <filesystem> and
 # <fstream> into SYSROOT, which has musl's headers. WASM_CC, WASM_CXX and WASM_AR name the tools.
+# ZONEINFO is the directory of tzdata. libcxx/README.md lists what is added to the library.
 #
 # SOURCES has the directories libcxx, libcxxabi and libunwind of LLVM, and its libc under that name or
 # as llvm-libc. LLVM's own build files are not used: they need much more of its sources, and they
 # compile the standard headers again for each file, which is most of the processor time.
 set -euo pipefail
-sources=$(readlink -f "$1") sysroot=$(readlink -f "$2")
+sources=$(readlink -f "$1") sysroot=$(readlink -f "$2") zoneinfo=$3
 
 sdk=$(dirname "$(readlink -f "$0")")
 build=$(mktemp -d)
@@ -24,7 +25,7 @@ mkdir -p "$include" "$libraries"
 cp -R "$sources"/{libcxx,libcxxabi,libunwind}/include/. "$include"
 configure() {
   local yes='THREADS|MONOTONIC_CLOCK|TERMINAL|THREAD_API_PTHREAD|FILESYSTEM|RANDOM_DEVICE|LOCALIZATION'
-  yes+='|UNICODE|WIDE_CHARACTERS|MUSL_LIBC'
+  yes+='|UNICODE|WIDE_CHARACTERS|MUSL_LIBC|TIME_ZONE_DATABASE'
   sed -E \
     -e "s/^#cmakedefine01 (_LIBCPP_HAS_($yes))\$/#define \1 1/" \
     -e 's/^#cmakedefine01 (\w+)$/#define \1 0/' \
@@ -47,6 +48,43 @@ for module in std std.compat; do
   sed -E -e "/^@.*_INCLUDE_SOURCES@/{r $build/parts
     d}" "$sources/libcxx/modules/$module.cppm.in" >"$sysroot/share/libc++/v1/$module.cppm"
 done
+
+# edit FILE SCRIPT… : applies each script of sed, and fails if one changes nothing.
+edit() {
+  local script
+  for script in "${@:2}"; do
+    sed -E "$script" "$1" >"$build/edited"
+    if cmp -s "$1" "$build/edited"; then
+      echo "error: nothing in $1 matches $script" >&2
+      exit 1
+    fi
+    cp "$build/edited" "$1"
+  done
+}
+
+# What g++ has without an option needs no -fexperimental-library here.
+cp -R "$sdk/libcxx/include/." "$include"
+edit "$include/__config" 's/(define _LIBCPP_HAS_EXPERIMENTAL_(TZDB|SYNCSTREAM)) .*/\1 1/' \
+  's/(define _LIBCPP_HAS_EXPERIMENTAL_PSTL) .*/\1 0/'
+edit "$include/version" 's,^// (# *define __cpp_lib_(execution|parallel_algorithm) ),\1,'
+for header in algorithm chrono coroutine execution memory numeric; do
+  edit "$include/$header" "/^# *include <version>/a #include <__additions/$header.h>"
+done
+edit "$include/syncstream" '/^# *include <streambuf>/a #include <__additions/syncstream.h>' \
+  's/(basic_syncbuf : public) basic_streambuf/\1 __emitting_buffer/'
+exports=$sysroot/share/libc++/v1/std
+for header in chrono execution; do edit "$exports/$header.inc" 's/ifdef _LIBCPP_ENABLE_EXPERIMENTAL/if 1/'; done
+edit "$exports/chrono.inc" 's,// (using std::chrono::clock_),\1,'
+# As with g++, -fcoroutines works before C++20.
+for header in "$include"/{coroutine,__coroutine/*.h}; do
+  edit "$header" 's/^# *if _LIBCPP_STD_VER >= 20/& || !__is_identifier(co_await)/'
+done
+edit "$include/__coroutine/coroutine_handle.h" '/strong_ordering$/i #if _LIBCPP_STD_VER >= 20' \
+  '/^operator<=>/,/^}/s/^}/}\n#endif/'
+# <bits/stdc++.h> has libstdc++'s function of this name, which also takes signed numbers.
+sed -i 's/\b__gcd(/__unsigned_gcd(/' "$include/__numeric/gcd_lcm.h"
+# libstdc++'s parallel algorithms need oneTBB. The real library comes earlier in the search path.
+echo '!<arch>' >"$libraries/libtbb.a"
 
 # -O2 takes a third longer to compile and is hardly faster. Without __unix__, std::messages has no
 # catalogs, for which every program with streams would link the file system.
@@ -109,9 +147,19 @@ done
 # It expects getentropy in another header.
 printf '#include <unistd.h>\n#include "%s"\n' "$sources/libcxx/src/random.cpp" >"$build/random.cpp"
 
+# The time zones have a built-in database, and the default zone is UTC as in the C library.
+zones=$build/experimental
+cp -R "$sources/libcxx/src/experimental" "$zones"
+cp "$sdk/libcxx/built_in_zones.h" "$zones"
+edit "$zones/tzdb.cpp" '1i #include "built_in_zones.h"' 's/\bifstream\b/__time_zones::File/' \
+  's/std::getenv\("TZ"\)/__time_zones::NameInEnvironment()/' \
+  '/unable to determine the name of the current time zone/c __name = "Etc/UTC";'
+printf 'extern "C" const char __built_in_%s[] = R"(%s\n)";\n' zones "$(<"$zoneinfo/tzdata.zi")" \
+  leap_seconds "$(grep -v '^#' "$zoneinfo/leap-seconds.list")" >"$zones/tzdata.cpp"
+
 # `new` and `delete` are those of libc++abi.
 mapfile -t files < <(ls "$sources"/libcxx/src/{,filesystem/,ryu/}*.cpp | grep -vE '/(atomic|new|random)\.cpp$')
-library libc++ "$build"/{atomic,random}.cpp "${files[@]}"
+library libc++ "$build"/{atomic,random}.cpp "$zones"/{chrono_exception,time_zone,tz*}.cpp "${files[@]}"
 mapfile -t files < <(ls "$sources"/libcxx/src/experimental/{keep,log_hardening_failure}.cpp)
 library libc++experimental "${files[@]}"
 mapfile -t files < <(ls "$sources"/libcxxabi/src/*.cpp |

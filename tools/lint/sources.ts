@@ -39,7 +39,7 @@ function targetFlags(): string[] {
 function wasmFlags(file: string): string[] {
   const sysroot = `${toolchain}/sysroot`;
   const target = [...targetFlags(), '-mgc'];
-  if (file.endsWith('.cc') || file.startsWith('sdk/kernel/')) {
+  if (/\.cc$|^sdk\/kernel\/|^sdk\/libc\/iconv\/.*\.h$/.test(file)) {
     const directories = [`${sysroot}/include/c++/v1`, 'tools/lint/calls'];
     return [
       ...target,
@@ -90,6 +90,12 @@ function compilerFlags(file: string): string[] {
     const llvm = `-isystem${toolchain}/objects/compiler-rt`;
     return [...targetFlags(), `${llvm}/include`, `${llvm}/lib/profile`];
   }
+  if (/^sdk\/(libcxx\/|tests\/programs\/library\/.*\.cc$)/.test(file)) {
+    // The additions are parts of libc++'s headers, and rely on what those include first.
+    const library = ['-Isdk/libcxx/include', `-isystem${toolchain}/sysroot/include/c++/v1`];
+    const context = file.includes('/__additions/') ? ['-include', 'bits/stdc++.h'] : [];
+    return [...targetFlags(), '-xc++', '-std=c++20', ...library, ...context];
+  }
   if (file.startsWith('sdk/tests/libc/')) return targetFlags();
   if (file === 'sdk/tests/programs/wasi_libc.c') {
     return [...targetFlags(), '-D_GNU_SOURCE', `-isystem${toolchain}/runtime/include`];
@@ -135,6 +141,7 @@ function tidyArguments(file: string): [own: string[], flags: string[]] {
   if (/^(sdk\/(libc|kernel|compiler-rt|tests\/libc)|ports\/libffi)\//.test(file)) {
     off.push('-performance-no-int-to-ptr');
   }
+  if (file.startsWith('sdk/libcxx/')) off.push('-bugprone-std-namespace-modification');
   // dlmalloc computes an offset from a null pointer.
   if (['sdk/libc/malloc/allocator.c', 'sdk/runtime/checked_heap.c'].includes(file))
     off.push('-clang-analyzer-core.NullPointerArithm');
@@ -169,7 +176,10 @@ async function passClangTidy(files: string[], checks: Map<string, Check>): Promi
   const [first = ''] = files;
   const [own, flags] = tidyArguments(first);
   const isAlone = files.length === 1;
-  const source = isAlone && !isKernelHeader(first) ? first : unifiedSource(files);
+  const source =
+    isAlone && !isKernelHeader(first) && !first.startsWith('sdk/libcxx/')
+      ? first
+      : unifiedSource(files);
   const names = files.join('\n').replace(/[^\w/\n-]/g, '\\$&');
   const filter = `--header-filter=(^|/)(${names.replaceAll('\n', '|')})$`;
   if (!isAlone && isProgram(first)) flags.push(`-iquote${dirname(first)}`);
