@@ -5,6 +5,9 @@
 #include <filesystem>
 #include <optional>
 
+#include "gcc_options.h"
+#include "option_probes.h"
+
 namespace backtab {
 namespace {
 
@@ -65,22 +68,15 @@ constexpr std::array<std::string_view, 9> kMeaningless = {
     "-static-libstdc++", "-shared-libgcc", "-nopie",
 };
 
-// Options of gcc that only tune its output or harden it for x86. clang would refuse them.
-constexpr std::array<std::string_view, 10> kGccTuning = {
-    "-march=native",    "-fanalyzer",        "-fcf-protection",
-    "-fconserve-stack", "-fipa-pta",         "-fno-crossjumping",
-    "-fno-tree-pre",    "-fno-var-tracking", "-fno-var-tracking-assignments",
-    "-fvar-tracking",
-};
-
 // Libraries of native toolchains whose contents are in the C and C++ library or in clang here.
-constexpr std::array<std::string_view, 8> kBuiltInLibraries = {
-    "gcc", "gcc_s", "gcc_eh", "atomic", "stdc++", "supc++", "nsl", "c++abi",
+constexpr std::array<std::string_view, 14> kBuiltInLibraries = {
+    "gcc",    "gcc_s",    "gcc_eh", "atomic",    "stdc++", "supc++",        "nsl",
+    "c++abi", "stdc++fs", "c++fs",  "stdc++exp", "ssp",    "ssp_nonshared", "mvec",
 };
 
-// Linker options about dynamic loading and ELF, with their value in the same argument or without
-// one; the names before '=' count.
-constexpr std::array<std::string_view, 32> kMeaninglessLinkerOptions = {
+// Linker options about dynamic loading, ELF and the tuning of other linkers, with their value in
+// the same argument or without one; the names before '=' count.
+constexpr auto kMeaninglessLinkerOptions = std::to_array<std::string_view>({
     "Bsymbolic",
     "Bsymbolic-functions",
     "version-script",
@@ -113,11 +109,35 @@ constexpr std::array<std::string_view, 32> kMeaninglessLinkerOptions = {
     ")",
     "no-copy-dt-needed-entries",
     "allow-shlib-undefined",
-};
+    "no-allow-shlib-undefined",
+    "no-add-needed",
+    "dynamic-linker",
+    "pie",
+    "icf",
+    "gdb-index",
+    "relax",
+    "no-relax",
+    "sort-section",
+    "no-keep-memory",
+    "reduce-memory-overheads",
+    "hash-size",
+    "pack-dyn-relocs",
+    "package-metadata",
+    "warn-execstack",
+    "no-warn-execstack",
+    "no-warn-rwx-segments",
+    "warn-shared-textrel",
+    "warn-once",
+    "discard-all",
+    "discard-locals",
+    "x",
+    "X",
+});
 
 // Of those, the ones whose value may be the next linker argument.
-constexpr std::array<std::string_view, 6> kLinkerSeparateValue = {
-    "rpath", "rpath-link", "soname", "version-script", "dynamic-list", "exclude-libs"};
+constexpr std::array<std::string_view, 8> kLinkerSeparateValue = {
+    "rpath",        "rpath-link",   "soname",         "version-script",
+    "dynamic-list", "exclude-libs", "dynamic-linker", "sort-section"};
 
 // Whether a directory has the build machine's own headers or libraries. Other folders of /usr/lib,
 // such as node_modules, may have sources for this target.
@@ -166,6 +186,10 @@ class Parser {
 
   CommandLine Parse() {
     while (position_ < input_.size()) ParseArgument();
+    if (wants_concepts_ && has_cpp_source_) RequireCpp20(result_.arguments);
+    if (std::ranges::count(input_, "-Werror") > 0 && !ProbesAnyOption(input_)) {
+      TolerateGccOptions(result_.arguments);
+    }
     result_.sanitizers = FindSanitizers(result_.arguments);
     if (!result_.sanitizers.refusal.empty()) Refuse(result_.sanitizers.refusal);
     if (result_.sanitizers.address) result_.passes.compiles_in_steps = true;
@@ -213,7 +237,7 @@ class Parser {
     const std::string& argument = input_[position_++];
     if (only_inputs_ || argument.empty() || argument == "-" || argument[0] != '-') {
       result_.has_input = true;
-      if (HasCppExtension(argument)) result_.cpp = true;
+      if (HasCppExtension(argument)) result_.cpp = has_cpp_source_ = true;
       if (!IsHeader(argument)) only_headers_ = false;
       // "--" itself is dropped, since more options follow the inputs of a link.
       Keep(only_inputs_ && argument.starts_with('-') ? "./" + argument : argument);
@@ -229,7 +253,7 @@ class Parser {
     if (argument == "-shared" || argument == "--shared") return MakeShared();
     ParseMode(argument);
     if (Contains(kMeaningless, argument) || argument.starts_with("-fuse-ld=")) return;
-    if (Contains(kGccTuning, argument) || argument.starts_with("-fcf-protection=")) return;
+    if (ParseGcc(argument)) return;
     // clang would take it for shared memory. Any program may have threads.
     if (argument == "-pthread" || argument == "-pthreads") return Keep("-D_REENTRANT");
     Keep(argument);
@@ -239,6 +263,24 @@ class Parser {
         Keep(*value);
       }
     }
+  }
+
+  bool ParseGcc(const std::string& argument) {
+    if (IsGccTuning(argument)) return true;
+    if (const std::optional<std::string> own = ClangSpelling(argument)) {
+      Keep(*own);
+      return true;
+    }
+    const bool is_concepts = argument == "-fconcepts" || argument == "-fconcepts-ts";
+    if (!is_concepts && !IsForOtherProcessor(argument)) return false;
+    // A build that asks has another way, and would take success as permission to use intrinsics.
+    // clang refuses most of these options, but not all.
+    const Probing probing = ProbesOption(input_, position_ - 1);
+    if (probing == Probing::kPerhaps) return false;
+    if (probing == Probing::kYes)
+      Refuse(argument + " is not supported for WebAssembly; leave it out");
+    if (is_concepts) wants_concepts_ = true;
+    return true;
   }
 
   bool ParseDirectory(std::string_view argument) {
@@ -253,7 +295,7 @@ class Parser {
   }
 
   void SetLanguage(std::string_view language) {
-    if (language.starts_with("c++")) result_.cpp = true;
+    if (language.starts_with("c++")) result_.cpp = has_cpp_source_ = true;
     language_ = language == "none" ? "" : language;
   }
 
@@ -441,6 +483,8 @@ class Parser {
   // An option that makes the linker tell about itself.
   std::string question_;
   CommandLine result_;
+  bool has_cpp_source_ = false;
+  bool wants_concepts_ = false;
   bool print_target_ = false;
   bool no_link_ = false;
   bool partial_ = false;
