@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { spawn } from 'backtab';
-import { longOnly, variants } from '../../tests/support/settings.ts';
+import { longOnly } from '../../tests/support/settings.ts';
 import {
   driverFor,
   drivers,
@@ -36,12 +36,12 @@ async function assertSameAsNative(t: TestContext, name: string, flags: string[])
 test('iconv treats missing characters as glibc does', (t) =>
   assertSameAsNative(t, 'iconv.c', ['--no-component']));
 
-for (const flags of variants(1, [[], ['-std=c++23', '-fexperimental-library']])) {
+for (const flags of [[], ['-std=c++23', '-fexperimental-library']]) {
   test(`parallel algorithms give g++'s results [${flags.join(' ')}]`, longOnly, (t) =>
     assertSameAsNative(t, 'parallel.cc', [...strict, ...flags, '-ltbb']),
   );
 
-  test(`time zones and osyncstream work [${flags.join(' ')}]`, async (t) => {
+  test(`time zones and osyncstream work [${flags.join(' ')}]`, longOnly, async (t) => {
     const program = await compile(t, drivers.cxx, 'zones.cc', ['-std=c++20', ...strict, ...flags]);
     const directory = temporaryDirectory(t);
     const output = async (env = {}): Promise<string> => {
@@ -67,10 +67,10 @@ third
 fourth
 `,
     );
-    for (const TZ of variants(1, [':Asia/Tokyo', 'Japan', '/usr/share/zoneinfo/Asia/Tokyo']))
+    for (const TZ of [':Asia/Tokyo', 'Japan', '/usr/share/zoneinfo/Asia/Tokyo'])
       assert.match(await output({ TZ }), /^Asia\/Tokyo\n/);
 
-    await t.test("the disk's files take precedence", longOnly, async () => {
+    await t.test("the disk's files take precedence", async () => {
       const zones = join(directory, 'usr/share/zoneinfo');
       for (const path of [zones, join(directory, 'etc')]) mkdirSync(path, { recursive: true });
       const database = '# version 1\nZ Own 5 - OWN\nL Own Europe/Berlin\nL Own US/Eastern\n';
