@@ -34,7 +34,8 @@ command=("$compiler" "$style" -fmismatched-calls)
 if [ $strict = no ]; then
   command+=(-Wno-error={implicit-function-declaration,implicit-int,int-conversion}
     -Wno-error={incompatible-pointer-types,incompatible-function-pointer-types,return-mismatch}
-    -Wno-error={atomic-access,c++11-narrowing,register,reserved-user-defined-literal})
+    -Wno-error={atomic-access,c++11-narrowing,register,reserved-user-defined-literal}
+    -Wno-error=missing-template-arg-list-after-template-kw)
 fi
 command+=("$@" -isystem "$prefix/include" "-L$prefix/lib")
 # Some probes of inline assembly crash clang, which would then spend minutes on a report.
