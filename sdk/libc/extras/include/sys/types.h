@@ -1,10 +1,19 @@
 /* Adds to musl's <sys/types.h> the internal names of glibc that programs use. */
+#pragma push_macro("ulong")
+#undef ulong
+#define ulong __musl_ulong
 #include_next <sys/types.h>
+#pragma pop_macro("ulong")
 
 #ifndef BACKTAB_SYS_TYPES_H
 #define BACKTAB_SYS_TYPES_H
 
 #if defined(_GNU_SOURCE) || defined(_BSD_SOURCE)
+/* A program's own ulong of 64 bits conflicts with this one, and the error then quotes its line. */
+#ifndef BACKTAB_NO_ULONG
+typedef u_long ulong; /* This has 32 bits; -DBACKTAB_NO_ULONG omits it. */
+#endif
+
 typedef int8_t __int8_t;
 typedef int16_t __int16_t;
 typedef int32_t __int32_t;
