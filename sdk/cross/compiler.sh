@@ -92,6 +92,11 @@ remedy_glibc_macros() {
   fi
 }
 
+# A project's own `ulong` of 64 bits is the same type as that of <sys/types.h> only on a 64-bit Linux.
+remedy_ulong() {
+  [[ $messages != *BACKTAB_NO_ULONG* ]] || add_options -DBACKTAB_NO_ULONG
+}
+
 # On Linux, a shared library that is written in C++ brings the C++ library into a C program.
 remedy_cxx_library() {
   local missing='undefined symbol: (operator (new|delete)|std::|__cxa_|(vtable|typeinfo) for (std|__cxxabiv1)::)'
@@ -131,6 +136,7 @@ while [ "$count" != ${#command[@]} ]; do
   [[ $compiler != *gcc || $strict == yes ]] || remedy_old_c
   [ "$status" != 0 ] || continue
   remedy_glibc_macros
+  remedy_ulong
   remedy_cxx_library
   [ "$strict" = no ] || remedy_warnings
 done
