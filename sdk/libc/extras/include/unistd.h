@@ -29,8 +29,12 @@ extern "C" {
 #if defined(_GNU_SOURCE) || defined(_BSD_SOURCE)
 void closefrom(int);
 /* SYS_clone and SYS_clone3 need processes, which other calls of syscall() must not link. */
+#define __IS_CLONE_SYSCALL(number) ((number) == 220 || (number) == 435)
 long syscall(long __number, ...) __asm__("__clone_syscall")
-    __attribute__((__overloadable__, __enable_if__(__number == 220 || __number == 435, "")));
+    __attribute__((__overloadable__, __enable_if__(__IS_CLONE_SYSCALL(__number), "")));
+#ifdef __cplusplus
+#include <bits/syscall_overload.h>
+#endif
 #endif
 
 #ifdef _GNU_SOURCE
