@@ -21,6 +21,7 @@
 #include "setjmp_accesses.h"
 #include "setjmp_cleanups.h"
 #include "single_entry_loops.h"
+#include "syscall_types.h"
 #include "system.h"
 #include "thread_local_calls.h"
 #include "unprototyped_calls.h"
@@ -179,7 +180,7 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   const std::string path = directory + "/module.ll";
   const Job front_end = WithIrOutput(WithOptions(job, {"-disable-llvm-passes"}), path);
   if (const int status = run(front_end, ""); status != 0) return status;
-  std::string original = ReadFile(path).value_or("");
+  std::string original = WithSyscallTypes(ReadFile(path).value_or(""), front_end, directory, run);
   if (std::ranges::count(job, kFlagForEachRegion) > 0) original = WithCountersForFlags(original);
   const ModuleCalls calls = FindCalls(original);
   std::string module =
@@ -243,6 +244,7 @@ bool CompleteObject(const Attempt& attempt, std::string_view module) {
   }
   const ModuleCalls calls = FindCalls(module);
   if (module.empty() || !calls.unprototyped.empty() || HasSetjmpAndCleanups(module)) return false;
+  if (PassesPointerToSyscall(module)) return false;
   if (IsBitcode(object)) return calls.variadic_records.empty();
   AppendCustomSection(object, CallRecords::kSection, calls.variadic_records + calls.unit_records);
   return WriteFile(attempt.object, object);
