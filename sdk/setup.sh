@@ -26,6 +26,7 @@
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   migration-tools  those of Debian, with which a test compares the option init
 #   actionlint    the checker of the hosted CI workflow
+#   grpc          gRPC's native generators and a client
 #   uv            the installer of Python libraries that the docs use
 #   conda, newcomer   what `make minimal` and `make newcomer` need
 #

@@ -239,6 +239,11 @@ export const developmentComponents: Record<string, Component> = {
   'node-24': { install: (steps) => fromConda(steps, 'node-24', 'nodejs=24.13') },
   'node-26': { install: (steps) => fromConda(steps, 'node-26', 'nodejs=26') },
   actionlint: { install: (steps) => fromConda(steps, 'actionlint', 'actionlint=1.7.12') },
+  // Debian 12 and 13 have the versions of the locked sources.
+  grpc: {
+    needs: () => absent('protobuf-compiler=protoc protobuf-compiler-grpc=grpc_cpp_plugin'),
+    install: (steps) => fromConda(steps, 'grpc', 'grpcurl=1.9.3'),
+  },
   uv: { install: (steps) => fromConda(steps, 'uv', 'uv=0.12') },
   conda: { install: (steps) => fromConda(steps, 'conda', minimal) },
   newcomer: { needs: () => absent('debootstrap=/usr/sbin/debootstrap') },
