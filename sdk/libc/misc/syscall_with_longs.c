@@ -59,6 +59,7 @@ static unsigned WideFields(long number, const long *arguments) {
       return AT(2, 4) | AT(3, 4);
     case __NR_semtimedop:
       return AT(3, 2);
+    case __NR_io_getevents:
     case __NR_io_pgetevents_time64:
     case __NR_mq_timedreceive:
     case __NR_mq_timedsend:

@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/aio_abi.h>
 #include <linux/futex.h>
 #include <linux/time_types.h>
 #include <poll.h>
@@ -108,6 +109,10 @@ static void TestOtherCalls(void) {
   assert(syscall(SYS_pselect6, 0, NULL, NULL, NULL, now, NULL) == 0);
   const uint64_t signals = 0;
   FAILS(EAGAIN, syscall(SYS_rt_sigtimedwait, &signals, NULL, brief, sizeof signals));
+  aio_context_t context = 0;
+  struct io_event event;
+  assert(syscall(SYS_io_setup, 1, &context) == 0);
+  assert(syscall(SYS_io_getevents, context, 1L, 1L, &event, brief) == 0);
 
   const int timer = timerfd_create(CLOCK_MONOTONIC, 0);
   struct {
