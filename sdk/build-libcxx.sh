@@ -168,3 +168,8 @@ library libc++abi "$build/cxa_guard.cpp" "${files[@]}"
 "$WASM_CC" "${flags[@]}" "-I$sources/libunwind/include" -D_LIBUNWIND_HIDE_SYMBOLS \
   -D_LIBUNWIND_HAS_NO_THREADS -c "$sources/libunwind/src/Unwind-wasm.c" -o "$build/Unwind-wasm.o"
 "$WASM_AR" rcs "$libraries/libunwind.a" "$build/Unwind-wasm.o"
+
+# runtime/terminate.cc must tell a program's own calls of std::terminate from the compiler's.
+declaration=$(<"$include/__exception/terminate.h")
+printf '%s\n' "${declaration/terminate() _NOEXCEPT/terminate() _NOEXCEPT __asm__(\"backtab_terminate\")}" \
+  >"$include/__exception/terminate.h"
