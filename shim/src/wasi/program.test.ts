@@ -38,6 +38,16 @@ test('a truncated binary is not valid, wherever it is cut', () => {
   }
 });
 
+test('invalid code is blamed on the program', async () => {
+  await assert.rejects(
+    loadProgram(testHost, await watCommand({ body: 'i64.const 0 i32.eqz drop' })),
+    {
+      message:
+        /^the program is not valid WebAssembly \(.*i32\.eqz.*\); rebuild it from its sources/,
+    },
+  );
+});
+
 test('a core module that is a WASI 0.2 command runs as it is', async () => {
   assert.deepEqual(examineProgram(await watCommand({ body: '' })), { kind: 'module' });
 });

@@ -305,6 +305,9 @@ async function compile(host: Host, bytes: Uint8Array<ArrayBuffer>): Promise<WebA
     return await host.compile(bytes);
   } catch (error) {
     if (!(error instanceof WebAssembly.CompileError)) throw error;
-    throw new ProgramError(`this engine cannot compile the program: ${error.message}`);
+    // Engines report a proposal that they lack in the same way.
+    throw new ProgramError(
+      `the program is not valid WebAssembly (${error.message}); rebuild it from its sources with this release, and without experimental WebAssembly features`,
+    );
   }
 }
