@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +21,7 @@
 #include "../rewrite/module_check.h"
 #include "../rewrite/passes.h"
 #include "../rewrite/stub_names.h"
+#include "../rewrite/threads.h"
 #include "clang_arguments.h"
 #include "command_line.h"
 #include "common_initializers.h"
@@ -29,6 +31,7 @@
 #include "coverage.h"
 #include "earlier_objects.h"
 #include "failing_calls.h"
+#include "invalid_code.h"
 #include "ir_dumps.h"
 #include "jobs.h"
 #include "link_step.h"
@@ -46,6 +49,11 @@ namespace fs = std::filesystem;
 
 // Longer commands go through a response file. Windows takes 32,767 characters, quotes included.
 constexpr std::size_t kLongCommand = 20'000;
+
+// For a module that is not valid.
+constexpr std::string_view kRemedyBeforePasses =
+    "check any assembly in it, or recompile it, if need be at another -O level";
+constexpr std::string_view kRemedyAfterPasses = "this is a bug in backtab, so please report it";
 
 // Whether clang would color its messages, if they did not go to a file.
 bool WantsColors() {
@@ -175,8 +183,10 @@ class Driver {
           AttemptWithoutJobs(command.arguments, mode_ == Mode::kCpp);
       if (attempt && !is_single_process && !switches_.compiles_in_steps) {
         const int status = RunCompiler(CommandOfAttempt(*attempt, clang, temporary_));
-        if (FinishAttempt(*attempt, status, switches_, temporary_))
+        if (FinishAttempt(*attempt, status, switches_, temporary_)) {
+          if (status == 0) NoteSource(attempt->object, attempt->source);
           return Started(clang[0], status);
+        }
         switches_.compiles_in_steps = true;
         if (status == 0) clang.emplace_back("-w");
       }
@@ -233,11 +243,20 @@ class Driver {
           return Started(step[0], step[1] == "-cc1" ? RunCompiler(step) : Run(Shorten(step)));
         });
       }
-      if (status == 0) continue;
-      missing.insert(LinkerOption(job, "-o"));
-      result = status;
+      if (status == 0) {
+        NoteSource(LinkerOption(job, "-o"), job.back());
+      } else {
+        missing.insert(LinkerOption(job, "-o"));
+        result = status;
+      }
     }
     return result;
+  }
+
+  // `input` is a source, or the output of an earlier job.
+  void NoteSource(const std::string& output, const std::string& input) {
+    sources_[output] = sources_.contains(input) ? sources_[input] : input;
+    RecordInvalidFunctions(output, sources_[output]);
   }
 
   // Runs the command `clang`, whose last job is the linker.
@@ -275,12 +294,17 @@ class Driver {
     const std::string link_map = ReadFile(map).value_or("");
     // llvm-cov cannot read a component.
     const std::string mapping = command.output + ".cov";
-    if (link_map.find("__llvm_covmap") != std::string::npos && !mapping.starts_with("/dev/") &&
-        !WriteFile(mapping, ReadFile(core).value_or(""))) {
+    const bool has_mapping =
+        link_map.find("__llvm_covmap") != std::string::npos && !mapping.starts_with("/dev/");
+    if (has_mapping && !WriteFile(mapping, ReadFile(core).value_or(""))) {
       return Fail("cannot write " + mapping);
     }
     status = Complete(core, link_map, command.passes);
-    if (status != 0) return status;
+    if (status != 0) {
+      if (IsFile(core)) Remove(core);
+      if (has_mapping) Remove(mapping);
+      return status;
+    }
     if (IsLinkedWithStubs(link_map)) {
       status = AddSharedKernel(core, command.output);
     } else if (encode) {
@@ -301,6 +325,10 @@ class Driver {
     std::string problem;
     const auto module = FinishGoModule(ReadFile(path).value_or(""), switches_, problem);
     if (!module) return Fail(problem);
+    if (!Validate(*module, "", kRemedyAfterPasses)) {
+      Remove(path);
+      return 1;
+    }
     if (!MakeTemporary() || !WriteFile(path, *module)) return Fail("cannot write " + path);
     return AddSharedKernel(path, path);
   }
@@ -382,6 +410,7 @@ class Driver {
     SharedObjectLink shared(configuration_, Libraries(), temporary_, ReadFile, WriteFile);
     std::string problem = shared.Prepare(arguments);
     if (!problem.empty()) return Fail(problem);
+    linked_files_ = InputFiles(arguments, Libraries());
     const std::string messages = (temporary_ / "messages").string();
     int status = RunLinkerUntilComplete(arguments, messages);
     if (status != 0) {
@@ -498,21 +527,37 @@ class Driver {
     return {configuration_.sysroot + "/", configuration_.runtime + "/", configuration_.builtins};
   }
 
+  // Prints an error for each of the first faults, and returns whether there is none.
+  bool Validate(std::string_view module, std::string_view link_map, std::string_view remedy) const {
+    constexpr std::size_t kMostErrors = 10;
+    const std::vector<ModuleFault> faults = CheckModule(module);
+    for (std::size_t i = 0; i < std::min(faults.size(), kMostErrors); ++i) {
+      Fail(DescribeFault(faults[i], remedy, module, link_map,
+                         {linked_files_, sources_, configuration_.clang, temporary_}));
+    }
+    return faults.empty();
+  }
+
   // Does what is left to do in a core module after the linker.
   int Complete(const std::string& path, const std::string& link_map, PassSwitches switches) const {
     std::string linked = ReadFile(path).value_or("");
-    std::string problem = CheckModule(linked, link_map);
-    if (!problem.empty()) return Fail(problem);
+    const Symbols symbols(linked, link_map);
+    // The C library's code is valid only after this pass, which reads no code.
+    if (!Validate(WithThreadLocalStorage(linked, symbols).value_or(linked), link_map,
+                  kRemedyBeforePasses))
+      return 1;
     if (!switches.conservative_gc) {
-      const std::string sign = FindCollector(linked, Symbols(linked, link_map), Libraries());
+      const std::string sign = FindCollector(linked, symbols, Libraries());
       switches.conservative_gc = !sign.empty();
       if (!sign.empty()) {
         PrintError(program_ + ": note: linking with -fconservative-gc, because " + sign + "\n");
       }
     }
+    std::string problem;
     const std::optional<std::string> module = RunPasses(
         std::move(linked), link_map, {.libraries = Libraries(), .switches = switches}, problem);
     if (!module) return Fail(problem);
+    if (!Validate(*module, link_map, kRemedyAfterPasses)) return 1;
     if (!problem.empty()) PrintError(program_ + ": note: " + problem + "\n");
     const auto stripped = strips_names_ ? WithOnlyNamesOfStubs(*module) : std::nullopt;
     return WriteFile(path, stripped ? *stripped : *module) ? 0 : Fail("cannot write " + path);
@@ -530,6 +575,9 @@ class Driver {
   bool strips_names_ = false;
   std::vector<std::string> added_warnings_;
   bool has_unsafe_lto_ = false;
+  // As in LinkInputs.
+  std::vector<std::string> linked_files_;
+  std::map<std::string, std::string> sources_;
   bool verbose_ = false;
   bool links_program_ = false;
 };

@@ -158,7 +158,8 @@ std::string OrdinaryInstructions(const AtomicAccess& access, AccessOperands oper
 Signature SignatureOfFunction(const AtomicAccess& access) {
   const char type = static_cast<char>(WidthOf(access).type);
   const std::size_t operands = access.loads() ? 0 : access.compares() ? 2 : 1;
-  return {static_cast<char>(kI32) + std::string(operands, type), {type}};
+  return {static_cast<char>(kI32) + std::string(operands, type),
+          std::string(access.stores() ? 0 : 1, type)};
 }
 
 std::string BodyOfFunction(const AtomicAccess& access, std::optional<std::uint64_t> preempt) {

@@ -20,7 +20,7 @@ class CallGraphReader : ModuleEditor {
     if (!Open()) return std::nullopt;
     graph_.resize(function_types().size() + types().size());
     spills_if_inlined_.resize(graph_.size());
-    for (const auto& [function, begin, end] : ReadTableEntries()) {
+    for (const auto& [function, begin, end, pointer] : ReadTableEntries()) {
       graph_[function_types().size() + function_types()[function]].calls.push_back(
           {CallKind::kTableEntry, function, begin, end});
     }

@@ -69,6 +69,10 @@ std::string CallRecords::OfCommonSymbol(std::string_view name, std::size_t size)
   return "common " + std::string(name) + " " + std::to_string(size) + "\n";
 }
 
+std::string CallRecords::OfInvalid(std::string_view name, std::string_view source) {
+  return "invalid " + std::string(name) + " of " + std::string(TakeUntil(source, '\n')) + "\n";
+}
+
 CallRecords::CallRecords(std::string_view module) : ModuleReader(module) { ReadModule(); }
 
 void CallRecords::ReadSection(const Section& section) {
@@ -83,6 +87,8 @@ void CallRecords::ReadSection(const Section& section) {
     std::from_chars(digits.data(), digits.data() + digits.size(), count);
     if (kind == "common") {
       if (count > common_.try_emplace(name, count).first->second) truncated_ = name;
+    } else if (kind == "invalid") {
+      invalid_.emplace(name, line);
     } else if (kind == "variadic") {
       variadic_.emplace(name, count);
     } else if (kind == "call") {
@@ -151,6 +157,10 @@ std::string CallRecords::FindProblem(const Symbols& symbols,
     }
   }
   return "";
+}
+
+std::string_view CallRecords::SourceOfInvalid(std::string_view name) const {
+  return invalid_.contains(name) ? invalid_.at(name) : "";
 }
 
 std::string CallRecords::ModuleWithoutRecords() const {

@@ -16,6 +16,10 @@
 // The section also has the sizes of variables from -fcommon (driver/common_symbols.h):
 //
 //   common NAME BYTES
+//
+// And it has the functions that are not valid WebAssembly (driver/invalid_code.h):
+//
+//   invalid NAME of SOURCE
 
 #ifndef BACKTAB_SDK_REWRITE_CALL_RECORDS_H_
 #define BACKTAB_SDK_REWRITE_CALL_RECORDS_H_
@@ -55,6 +59,7 @@ class CallRecords : ModuleReader {
   static std::string OfVariadicFunction(std::string_view name, std::size_t parameters);
   static std::string OfUnit(const Unit& unit);
   static std::string OfCommonSymbol(std::string_view name, std::size_t size);
+  static std::string OfInvalid(std::string_view name, std::string_view source);
 
   explicit CallRecords(std::string_view module);
 
@@ -68,6 +73,8 @@ class CallRecords : ModuleReader {
   bool HasCallOf(std::string_view name) const { return calls_.contains(name); }
   const std::vector<Unit>& units() const { return units_; }
   const std::map<std::string_view, std::size_t>& common_symbols() const { return common_; }
+  // Empty if the function has no such record.
+  std::string_view SourceOfInvalid(std::string_view name) const;
   std::string ModuleWithoutRecords() const;
 
  private:
@@ -84,6 +91,7 @@ class CallRecords : ModuleReader {
   std::map<std::string_view, Record> calls_;        // the one with the most arguments
   std::map<std::string_view, std::size_t> common_;  // the first, which the linker has taken
   std::string_view truncated_;                      // a variable with a larger definition than that
+  std::map<std::string_view, std::string_view> invalid_;
   Section section_{};
 };
 

@@ -1,104 +1,84 @@
 #include "module_check.h"
 
-#include <cstddef>
+#include <bit>
 #include <cstdint>
-#include <optional>
 #include <set>
-#include <vector>
+#include <string>
+#include <utility>
 
-#include "module_reader.h"
-#include "symbols.h"
+#include "function_check.h"
 
 namespace backtab {
 namespace {
 
-// The limit of the WebAssembly JavaScript API, parameters included.
-constexpr std::uint64_t kMostLocals = 50'000;
-
-bool IsValueType(std::uint8_t byte) { return byte > kNoResult && byte < 0x80; }
-
-class ModuleChecker : ModuleReader {
+class ModuleChecker : CheckingReader {
  public:
-  explicit ModuleChecker(std::string_view module) : ModuleReader(module) {}
+  explicit ModuleChecker(std::string_view module) : CheckingReader(module) {}
 
-  std::string Run(std::string_view link_map) {
-    if (ReadModule()) Expect(function_ == function_types_.size(), "a function has no code");
-    // Some of the linker's options make it write something else than a module.
-    if (position_ == 0 || has_unknown_entries_) return "";
-    if (fault_.empty() && understood_) return "";
-    if (fault_.empty()) fault_ = "unexpected end";
-    std::string place = "the linked module";
-    if (faulty_function_) {
-      const Symbols symbols(module_, link_map);
-      const auto found = symbols.functions().find(*faulty_function_);
-      if (found != symbols.functions().end()) {
-        place = "function " + std::string(found->second.symbol) + " of " +
-                std::string(found->second.file);
-      }
+  std::vector<ModuleFault> Run() {
+    ReadModule();
+    Expect(function_ == declared_.functions.size(), "a function has no code");
+    for (const Signature& type : declared_.types) {
+      Expect(type.parameters.size() <= 1000 || !faults_.empty(),
+             "a call has more than 1,000 arguments");
     }
-    if (fault_ == kTooManyLocals) return place + " " + std::string(kTooManyLocals);
-    return place + " is not valid WebAssembly (" + std::string(fault_) +
-           "); recompile the objects, and check any assembly in them";
+    if (const char* reason = fault()) faults_.push_back({reason, std::nullopt});
+    return std::move(faults_);
   }
 
  private:
-  static constexpr std::string_view kTooManyLocals =
-      "has more than the 50,000 local variables that engines allow; compile it with -O1, or split "
-      "it";
-
-  // What follows something unknown proves nothing.
-  void Expect(bool condition, std::string_view fault) {
-    if (condition || !understood_) return;
-    fault_ = fault;
-    understood_ = false;
-  }
-
-  std::uint64_t Index(std::uint64_t count, std::string_view fault) {
-    const std::uint64_t index = Number();
-    Expect(index < count, fault);
-    return index;
-  }
-  std::uint64_t TypeIndex() { return Index(parameters_.size(), "unknown type"); }
-
-  // The passes keep each value type in one byte, and use it as the type of a block too.
-  void Type() override { Expect(IsValueType(Byte()), "unknown value type"); }
+  enum Kind : std::uint8_t { kOfFunction, kOfTable, kOfMemory, kOfGlobal, kOfTag };
 
   void ReadSection(const Section& section) override {
-    if (section.id == kCustom) {
-      Text();
-    } else {
+    if (section.id != kCustom) {
       Expect(seen_.insert(section.id).second, "duplicate section");
       ReadContents(section);
+    } else if (ReadName() == "name" && !faults_.empty()) {
+      NameFaults(section.end);
     }
     Expect(position_ <= section.end, "a section exceeds its size");
   }
 
   void ReadContents(const Section& section) {
+    const auto declare = [this](Kind kind) { List([&] { Declare(kind); }); };
     switch (section.id) {
       case kTypes:
-        parameters_ = ReadTypes();
+        List([this] { ReadSignature(); });
         break;
       case kImports:
         List([this] {
-          Text();
-          Text();
-          if (Byte() != 0) understood_ = false;
-          function_types_.push_back(TypeIndex());
-          ++function_;
+          ReadName();
+          ReadName();
+          Declare(Byte());
         });
+        function_ = imports_ = declared_.functions.size();
         break;
       case kFunctions:
-        List([this] { function_types_.push_back(TypeIndex()); });
+        declare(kOfFunction);
+        break;
+      case kTables:
+        declare(kOfTable);
+        break;
+      case kMemories:
+        declare(kOfMemory);
+        break;
+      case kTags:
+        declare(kOfTag);
         break;
       case kGlobals:
         List([this] {
-          Type();
-          Byte();
-          for (std::uint8_t opcode = Byte(); understood_ && opcode != kEnd; opcode = Byte()) {
-            Operands(opcode);
-          }
-          ++globals_;
+          Declare(kOfGlobal);
+          ReadExpression();
         });
+        break;
+      case kExports:
+        List([this] { ReadExport(); });
+        break;
+      case kElements:
+        List([this] { ReadElements(); });
+        break;
+      case kDataCount:
+        declared_.data_segments = Number32();
         break;
       case kCode:
         ReadCode();
@@ -106,113 +86,120 @@ class ModuleChecker : ModuleReader {
       default:
         return;
     }
-    has_unknown_entries_ =
-        !understood_ && fault_.empty() && section.id != kFunctions && section.id != kCode;
     Expect(position_ >= section.end, "a section has trailing bytes");
   }
 
-  void ReadFunction(std::size_t /*place*/, std::size_t end) override {
-    Expect(function_ < function_types_.size(), "code without a function");
-    if (!understood_) return;
-    locals_ = parameters_[function_types_[function_]];
-    List([this] {
-      const std::uint64_t count = Number();
-      Type();
-      Expect(count <= kMostLocals && locals_ + count <= kMostLocals, kTooManyLocals);
-      locals_ += count;
-    });
-    blocks_ = {kBlock};
-    ReadInstructions(end);
-    Expect(blocks_.empty() && position_ == end, "missing end");
-    if (!fault_.empty()) {
-      faulty_function_ = function_;
-      return;
-    }
-    // A pass may skip a function with an unknown instruction, and read the next one.
-    understood_ = true;
-    position_ = end;
+  void ReadSignature() {
+    constexpr std::uint8_t kFunctionType = 0x60;
+    if (Byte() != kFunctionType) GiveUp();
+    Signature& type = declared_.types.emplace_back();
+    List([&] { type.parameters += ReadValueType(); });
+    List([&] { type.results += ReadValueType(); });
   }
 
-  void ReadInstruction(std::size_t /*place*/, std::uint8_t opcode) override {
-    Expect(!blocks_.empty(), "code after the end");
-    if (!understood_) return;
-    switch (opcode) {
-      case kBlock:
-      case kLoop:
-      case kIf:
-      case kTryTable:
-        return ReadBlock(opcode);
-      case kElse:
-        Expect(blocks_.back() == kIf, "else without if");
-        blocks_.back() = kElse;
-        return;
-      case kEnd:
-        return blocks_.pop_back();
-      case kBranchTable:
-        List([this] { ReadLabel(); });
-        return ReadLabel();
-      case kBranch:
-      case kBranchIf:
-        return ReadLabel();
-      case kCall:
-      case kReturnCall:
-        Index(function_types_.size(), "unknown function");
-        return;
-      case kCallIndirect:
-      case kReturnCallIndirect:
-        TypeIndex();
-        return Numbers(1);
-      case kLocalGet:
-      case kLocalSet:
-      case kLocalTee:
-        Index(locals_, "unknown local");
-        return;
-      case kGlobalGet:
-      case kGlobalSet:
-        Index(globals_, "unknown global");
-        return;
+  void Declare(std::uint8_t kind) {
+    switch (kind) {
+      case kOfFunction:
+        return declared_.functions.push_back(Index(declared_.types.size(), "unknown type"));
+      case kOfTable:
+        declared_.tables += ReadValueType();
+        Expect(declared_.tables.back() < kV128, "a table of numbers");
+        return ReadLimits();
+      case kOfMemory:
+        ++declared_.memories;
+        return ReadLimits();
+      case kOfGlobal:
+        return declared_.globals.push_back({ReadValueType(), Byte() != 0});
+      case kOfTag:
+        Byte();
+        return declared_.tags.push_back(Index(declared_.types.size(), "unknown type"));
       default:
-        return Operands(opcode);
+        return GiveUp();
     }
   }
 
-  void ReadBlock(std::uint8_t opcode) {
-    const std::size_t place = position_;
-    const std::uint8_t first = Byte();
-    if (first != kNoResult && !IsValueType(first)) {
-      position_ = place;
-      TypeIndex();
-    }
-    if (opcode == kTryTable) {
-      List([this] {
-        constexpr std::uint8_t kCatchAll = 2;
-        const std::uint8_t kind = Byte();
-        Expect(kind <= kCatchAll + 1, "unknown handler");
-        if (kind < kCatchAll) Number();
-        ReadLabel();
-      });
-    }
-    blocks_.push_back(opcode);
+  void ReadLimits() {
+    const std::uint8_t flags = Byte();
+    if (flags > (kHasMaximum | kIsShared)) GiveUp();
+    const std::uint32_t minimum = Number32();
+    if ((flags & kHasMaximum) != 0) Expect(Number32() >= minimum, "a size exceeds its maximum");
   }
 
-  void ReadLabel() { Index(blocks_.size(), "unknown label"); }
+  void ReadExport() {
+    Expect(exports_.insert(ReadName()).second, "two exports have the same name");
+    if (Byte() == kOfFunction) return ReadReference();
+    Number32();
+  }
 
-  std::string_view fault_;
-  std::optional<std::uint64_t> faulty_function_;
-  bool has_unknown_entries_ = false;       // among the types, imports or globals
-  std::set<std::uint8_t> seen_;            // ids of sections
-  std::vector<std::uint64_t> parameters_;  // how many, by type
-  std::vector<std::uint64_t> function_types_;
-  std::uint64_t globals_ = 0;
-  // Of the function that is being read.
-  std::uint64_t locals_ = 0;
-  std::vector<std::uint8_t> blocks_;  // the opcodes of the open ones
+  void ReadElements() {
+    constexpr std::uint32_t kIsInactive = 1;
+    constexpr std::uint32_t kNamesTable = 2;
+    const std::uint32_t flags = Number32();
+    Expect(flags <= (kIsInactive | kNamesTable), "unknown kind of element segment");
+    if (flags == kNamesTable) Index(declared_.tables.size(), "unknown table");
+    if ((flags & kIsInactive) == 0) ReadExpression();
+    if (flags != 0) Byte();
+    List([this] { ReadReference(); });
+    ++declared_.element_segments;
+  }
+
+  void ReadReference() {
+    declared_.referenced.insert(Index(declared_.functions.size(), "unknown function"));
+  }
+
+  // Attributes can put the bytes of a source in any encoding here.
+  std::string_view ReadName() {
+    const std::string_view name = Text();
+    Expect(IsUtf8(name), "the name of an import, export or section is not UTF-8");
+    return name;
+  }
+
+  static bool IsUtf8(std::string_view text) {
+    constexpr std::uint32_t kSmallest[] = {0, 0, 0x80, 0x800, 0x1'0000};  // by length
+    for (std::size_t i = 0; i < text.size();) {
+      const auto first = static_cast<std::uint8_t>(text[i++]);
+      const int length = std::countl_one(first);
+      if (length == 1 || length > 4) return false;
+      std::uint32_t code = first & (0x7f >> length);
+      for (int more = 1; more < length; ++more) {
+        if (i == text.size() || (text[i] & 0xc0) != 0x80) return false;
+        code = code << 6 | (text[i++] & 0x3f);
+      }
+      const bool is_surrogate = code >= 0xd800 && code <= 0xdfff;
+      if (code < kSmallest[length] || code > 0x10'ffff || is_surrogate) return false;
+    }
+    return true;
+  }
+
+  void ReadFunction(std::size_t /*place*/, std::size_t end) override {
+    if (!Expect(function_ < declared_.functions.size(), "code without a function")) return;
+    const auto index = static_cast<std::size_t>(function_);
+    const std::size_t begin = std::exchange(position_, end);
+    if (const char* reason = CheckFunction(declared_, declared_.types[declared_.functions[index]],
+                                           module_.substr(begin, end - begin))) {
+      faults_.push_back({reason, FaultyFunction{index, index - imports_, {}}});
+    }
+  }
+
+  void NameFaults(std::size_t end) {
+    ReadFunctionNames(end, [this](std::uint64_t index, std::string_view name) {
+      for (auto& [reason, function] : faults_) {
+        if (function && function->index == index) function->name = name;
+      }
+    });
+  }
+
+  Declarations declared_;
+  std::size_t imports_ = 0;      // of functions
+  std::set<std::uint8_t> seen_;  // ids of sections
+  std::set<std::string_view> exports_;
+  std::vector<ModuleFault> faults_;
 };
 
 }  // namespace
 
-std::string CheckModule(std::string_view module, std::string_view link_map) {
-  return ModuleChecker(module).Run(link_map);
+std::vector<ModuleFault> CheckModule(std::string_view module) {
+  return ModuleChecker(module).Run();
 }
 
 }  // namespace backtab

@@ -13,9 +13,6 @@ constexpr std::array<std::uint8_t, 13> kSectionOrder = {
     kTypes,   kImports,       kFunctions, kTables,    kMemories, kTags, kGlobals,
     kExports, kStartFunction, kElements,  kDataCount, kCode,     kData};
 
-// A subsection of the name section.
-constexpr std::uint8_t kFunctionNames = 1;
-
 // Removes one byte from a function: padding that the linker left in the operand of a call.
 class PaddingRemover : ModuleReader {
  public:
@@ -43,7 +40,7 @@ class PaddingRemover : ModuleReader {
 
 }  // namespace
 
-bool ModuleEditor::Open() { return ReadModule(); }
+bool ModuleEditor::Open() { return ReadModule() && !has_other_imports_; }
 
 void ModuleEditor::ReadSection(const Section& section) {
   sections_.push_back(section);
@@ -62,15 +59,11 @@ void ModuleEditor::ReadIndexSpace(std::uint8_t id) {
       types_.push_back({std::string(Text()), std::string(Text())});
     });
   } else if (id == kImports) {
-    List([&] {
-      Text();
-      Text();
-      if (Byte() != 0) understood_ = false;
-      function_types_.push_back(Number());
-      ++imports_;
-    });
+    List([&] { ReadImport(); });
   } else if (id == kFunctions) {
     List([&] { function_types_.push_back(Number()); });
+  } else if (id == kTables || id == kMemories) {
+    List([&] { ReadLimits(id == kTables); });
   } else if (id == kGlobals) {
     List([&] {
       Type();
@@ -87,6 +80,29 @@ void ModuleEditor::ReadIndexSpace(std::uint8_t id) {
       Numbers(2);
     });
   }
+}
+
+void ModuleEditor::ReadImport() {
+  Text();
+  Text();
+  const std::uint8_t kind = Byte();
+  has_other_imports_ |= kind != kFunctionExport;
+  if (kind == kFunctionExport) {
+    function_types_.push_back(Number());
+    ++imports_;
+  } else if (kind < kGlobalExport) {
+    ReadLimits(kind == kTableExport);
+  } else {
+    Numbers(2);
+    if (kind == kGlobalExport) globals_.push_back({position_ - 1, position_});
+  }
+}
+
+void ModuleEditor::ReadLimits(bool is_table) {
+  if (is_table) Type();
+  const std::uint8_t flags = Byte();
+  if (flags > (kHasMaximum | kIsShared)) understood_ = false;
+  Numbers((flags & kHasMaximum) != 0 ? 2 : 1);
 }
 
 bool ModuleEditor::Seek(SectionId id) {
@@ -110,13 +126,18 @@ std::vector<ModuleEditor::TableEntry> ModuleEditor::ReadTableEntries() {
     const std::uint64_t flags = Number();
     if (flags > (kIsInactive | kNamesTable)) understood_ = false;
     if (flags == kNamesTable) Number();
+    const std::size_t offset = position_;
+    auto pointer = static_cast<std::uint32_t>(flags == 0 && Byte() == kI32Constant ? Number() : 0);
+    position_ = offset;
     if ((flags & kIsInactive) == 0) ReadExpression();
     if (flags != 0) Byte();
     List([&] {
       const std::size_t begin = position_;
       const std::uint64_t function = Number();
       SignatureOf(function);
-      if (understood_) entries.push_back({static_cast<std::size_t>(function), begin, position_});
+      if (understood_)
+        entries.push_back({static_cast<std::size_t>(function), begin, position_, pointer});
+      if (pointer != 0) ++pointer;
     });
   });
   return entries;
@@ -177,12 +198,7 @@ std::vector<std::string_view> ModuleEditor::FunctionNames() {
   for (const Section& section : sections_) {
     position_ = section.begin;
     if (section.id != kCustom || Text() != "name") continue;
-    while (understood_ && position_ < section.end && Byte() != kFunctionNames) Text();
-    if (position_ >= section.end) break;
-    Number();
-    List([&] {
-      const std::uint64_t function = Number();
-      const std::string_view name = Text();
+    ReadFunctionNames(section.end, [&](std::uint64_t function, std::string_view name) {
       if (function < found.size()) found[function] = name;
     });
   }
@@ -216,7 +232,13 @@ std::uint64_t ModuleEditor::AddGlobal(std::int32_t value) {
 
 std::uint64_t ModuleEditor::AddGlobalOfType(char type) {
   std::string global = {type, 1};
-  AppendZero(global, type);
+  if (type == kV128) {
+    constexpr std::uint8_t kVectorConstant = 12;
+    AppendInstruction(global, kVectorPrefix, kVectorConstant);
+    global.append(SizeOf(type), 0);
+  } else {
+    AppendZero(global, type);
+  }
   AddElement(kGlobals, global + char{kEnd});
   return globals_.size() + additions_[kGlobals].count - 1;
 }

@@ -47,11 +47,13 @@ class ModuleEditor : protected ModuleReader {
     // Where that index is.
     std::size_t begin;
     std::size_t end;
+    std::uint32_t pointer;  // its place in the first table, or 0
   };
 
   explicit ModuleEditor(std::string_view module) : ModuleReader(module) {}
 
-  // Reads all but the code; returns whether the module was understood.
+  // Reads all but the code; returns whether the module was understood, and imports only functions.
+  // A pass that can do with any imports calls ReadModule instead.
   bool Open();
   // Calls ReadFunction for each function with code; returns whether all were understood.
   bool ReadFunctions();
@@ -91,7 +93,7 @@ class ModuleEditor : protected ModuleReader {
   std::uint64_t AddCopy(std::uint64_t original, std::string_view body,
                         std::vector<CodeOrigin> origins);
   std::uint64_t AddGlobal(std::int32_t value);
-  // Adds a mutable global of a number type, which starts at zero.
+  // Adds a mutable global, which starts at zero.
   std::uint64_t AddGlobalOfType(char type);
   // Returns the index of an equal type if there is one.
   std::uint64_t AddType(const Signature& signature);
@@ -122,6 +124,8 @@ class ModuleEditor : protected ModuleReader {
 
   void ReadSection(const Section& section) final;
   void ReadIndexSpace(std::uint8_t id);
+  void ReadImport();
+  void ReadLimits(bool is_table);
   std::uint64_t AddNamed(std::string_view name, std::uint64_t type, std::string_view body);
   std::string Edited(std::size_t begin, std::size_t end) const;
   std::vector<CodeOrigin> Moves(std::size_t begin, std::size_t end) const;
@@ -131,6 +135,7 @@ class ModuleEditor : protected ModuleReader {
   std::string Names(const Section& section);
 
   std::vector<Section> sections_;
+  bool has_other_imports_ = false;
   bool keeps_offsets_ = false;
   std::optional<std::string_view> origins_;  // the contents of that section
   std::uint64_t imports_ = 0;

@@ -133,6 +133,11 @@ std::string_view ModuleReader::Text() {
   return understood_ ? module_.substr(begin, length) : std::string_view();
 }
 
+void ModuleReader::Type() {
+  const std::size_t begin = position_;
+  if (IsProposedType(Number()) && position_ == begin + 1) understood_ = false;
+}
+
 std::uint64_t ModuleReader::Types() {
   std::uint64_t types = 0;
   List([&] {
@@ -190,9 +195,11 @@ void ModuleReader::Operands(std::uint8_t opcode) {
     case 0x40:  // memory.grow
     case 0x41:  // i32.const
     case 0x42:  // i64.const
-    case 0xd0:  // ref.null
     case 0xd2:  // ref.func
       return Numbers(1);
+    case 0xd0:  // ref.null
+      if (!IsPlainReference(Byte())) understood_ = false;
+      return;
     case 0x11:  // call_indirect
     case 0x13:  // return_call_indirect
       return Numbers(2);
@@ -241,6 +248,7 @@ void ModuleReader::VectorOperands() {
   if (opcode <= 11 || (opcode >= 84 && opcode <= 93)) MemoryArgument();
   if (opcode == 12 || opcode == 13) Skip(16);  // v128.const, i8x16.shuffle
   if ((opcode >= 21 && opcode <= 34) || (opcode >= 84 && opcode <= 91)) Skip(1);  // lanes
+  if (opcode > 0x113) understood_ = false;  // beyond relaxed SIMD
 }
 
 void ModuleReader::AtomicOperands() {

@@ -28,6 +28,8 @@ enum SectionId : std::uint8_t {
   kDataCount = 12,
   kTags = 13,
 };
+// A subsection of the name section.
+inline constexpr std::uint8_t kFunctionNames = 1;
 enum ValueType : std::uint8_t {
   kI32 = 0x7f,
   kI64 = 0x7e,
@@ -35,9 +37,17 @@ enum ValueType : std::uint8_t {
   kF64 = 0x7c,
   kV128 = 0x7b,
   kFunctionReference = 0x70,
+  kExternalReference = 0x6f,
   kExceptionReference = 0x69,
   kNoResult = 0x40,  // of a block
 };
+constexpr bool IsPlainReference(std::uint64_t type) {
+  return type == kFunctionReference || type == kExternalReference || type == kExceptionReference;
+}
+// Whether this begins a type of the proposals for typed references and garbage collection.
+constexpr bool IsProposedType(std::uint64_t type) {
+  return type >= 0x63 && type <= 0x75 && !IsPlainReference(type);
+}
 enum Opcode : std::uint8_t {
   kUnreachable = 0x00,
   kNop = 0x01,
@@ -84,11 +94,14 @@ enum Opcode : std::uint8_t {
   kI32ShiftRight = 0x76,
   kNullReference = 0xd0,
   kIsNullReference = 0xd1,
+  kReferenceToFunction = 0xd2,
   kReferencePrefix = 0xfb,
   kBulkPrefix = 0xfc,
   kVectorPrefix = 0xfd,
   kAtomicPrefix = 0xfe,
 };
+// Of memories and tables. Other flags stand for 64-bit addresses or other sizes of pages.
+enum LimitsFlag : std::uint8_t { kHasMaximum = 1, kIsShared = 2 };
 enum HandlerKind : std::uint8_t { kCatchTag = 0, kCatchAny = 2, kCatchAnyReference = 3 };
 
 // Derived classes override what they want to look at. Bytes that are not there or not known make
@@ -142,8 +155,20 @@ class ModuleReader {
     for (std::uint64_t count = Number(); understood_ && count > 0; --count) read();
   }
 
+  // Reads the contents of the name section, and gives `visit` each function's index and name.
+  template <typename Visit>
+  void ReadFunctionNames(std::size_t end, const Visit& visit) {
+    while (understood_ && position_ < end && Byte() != kFunctionNames) Text();
+    if (position_ >= end) return;
+    Number();
+    List([&] {
+      const std::uint64_t function = Number();
+      visit(function, Text());
+    });
+  }
+
   // A type of values, or that of a block, which may be a number.
-  virtual void Type() { Number(); }
+  virtual void Type();
   std::uint64_t Types();         // returns how many
   std::uint64_t FunctionType();  // returns the number of parameters
   void Handlers();

@@ -65,6 +65,13 @@ inline void AppendAccess(std::string& code, std::uint8_t first_opcode, char type
   AppendInstruction(code, 0 /* alignment */, offset);
 }
 
+// Returns code that pushes the first locals.
+inline std::string LocalGets(std::size_t count) {
+  std::string code;
+  for (std::size_t i = 0; i < count; ++i) AppendInstruction(code, kLocalGet, i);
+  return code;
+}
+
 // Appends code that pops a number and runs that one of `cases`, none of which may fall through.
 inline void AppendSwitch(std::string& code, const std::string& number,
                          const std::vector<std::string>& cases) {

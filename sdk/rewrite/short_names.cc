@@ -39,7 +39,6 @@ class NameShortener : ModuleReader {
 
  private:
   void ReadSection(const Section& section) override {
-    constexpr std::uint8_t kFunctionNames = 1;
     if (section.id != kCustom || Text() != "name") return;
     std::string contents(module_.substr(section.begin, position_ - section.begin));
     while (understood_ && position_ < section.end) {

@@ -3,6 +3,7 @@
 #ifndef BACKTAB_SDK_REWRITE_STACK_EFFECTS_H_
 #define BACKTAB_SDK_REWRITE_STACK_EFFECTS_H_
 
+#include <array>
 #include <cstdint>
 #include <optional>
 
@@ -11,6 +12,8 @@ namespace backtab {
 struct StackEffect {
   std::uint8_t operands;
   std::uint8_t result;  // a ValueType, or kNoResult
+  // Those of the operands, or 0 where the opcode does not tell.
+  std::array<char, 3> types = {};
 };
 
 // For the instructions whose effect follows from the opcode alone. `second` is the number behind a

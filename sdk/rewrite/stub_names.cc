@@ -53,7 +53,6 @@ class NameFilter : ModuleReader {
 
  private:
   void ReadSection(const Section& section) override {
-    constexpr std::uint8_t kFunctionNames = 1;
     if (section.id != kCustom || Text() != "name") return;
     const std::string header(module_.substr(section.begin, position_ - section.begin));
     std::string subsections;

@@ -16,7 +16,7 @@ class StorageCompleter : ModuleEditor {
       : ModuleEditor(module), symbols_(symbols) {}
 
   std::optional<std::string> Run() {
-    if (!Open()) return std::nullopt;
+    if (!ReadModule()) return std::nullopt;
     const std::optional<std::uint64_t> base = symbols_.FindGlobal("__tls_base");
     if (base && *base < globals().size()) {
       const std::size_t mutability = globals()[*base].mutability;

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 const toolchain = resolve(process.env['BACKTAB_TOOLCHAIN'] ?? '.toolchain');
 
 /** Bytes of the fuzzer's options: none, all passes without threads, and all with threads. */
-const optionBytes = [0b000000, 0b100111, 0b011111];
+const optionBytes = [0b000000, 0b1100111, 0b011111];
 
 /** Writes the inputs into a directory. @returns their paths */
 export function writeWasmSeeds(directory: string): string[] {

@@ -11,7 +11,7 @@ int imported(int);
 #define RUNTIME [[gnu::noinline, gnu::weak]]
 RUNTIME void __kernel_move_stack(int pointer) { imported(pointer); }
 RUNTIME void __kernel_preempt() { imported(1); }
-RUNTIME void __kernel_preempt_now() { imported(2); }
+RUNTIME int __kernel_preempt_now() { return imported(2); }
 RUNTIME int __unwind_stack(int top, int limit) { return imported(top + limit); }
 RUNTIME void __rewind_stack(int frames, int result) { imported(frames + result); }
 RUNTIME int __take_frames() { return imported(3); }
