@@ -128,6 +128,15 @@ class CallChainWriter : ModuleEditor {
     });
   }
 
+  bool IsTail(const Call& call) const { return module_[call.begin] >= kReturnCall; }
+
+  // Such a call passes on the one that its caller got, or a long chain would fill the ring.
+  bool MayContinueChain(const Call& call) {
+    const auto is_tail = [this](const Call& next) { return IsTail(next); };
+    return IsTail(call) &&
+           (!call.callee || std::ranges::any_of(functions_[*call.callee].calls, is_tail));
+  }
+
   void Rewrite(Function function, const Origin& origin) {
     std::erase_if(function.calls, [this](const Call& call) { return !MayReachSanitizer(call); });
     if (function.calls.empty()) return;
@@ -138,7 +147,15 @@ class CallChainWriter : ModuleEditor {
     position_ = function.begin;
     std::string start;
     AppendNumber(start, Number() + 1);
-    start.append(module_, position_, function.end - position_).append({1, kI64});
+    const bool keeps_call = std::ranges::any_of(
+        function.calls, [this](const Call& call) { return MayContinueChain(call); });
+    start.append(module_, position_, function.end - position_);
+    AppendNumber(start, keeps_call ? 2 : 1);
+    AppendBytes(start, {kI64});
+    if (keeps_call) {
+      AppendInstruction(start, kGlobalGet, call_);
+      AppendInstruction(start, kLocalSet, function.local + 1);
+    }
     if (BeginsStack(origin)) {
       start += FirstDepth();
     } else {
@@ -154,6 +171,8 @@ class CallChainWriter : ModuleEditor {
       // The code that begins a stack is in a trace only as its sole frame.
       if (IsHook(origin) || (BeginsStack(origin) && !CallsSanitizer(call))) {
         HideCall(call, function.local);
+      } else if (MayContinueChain(call)) {
+        HideCall(call, function.local + 1);
       } else {
         RewriteCall(call, function.local, is_lazy);
       }

@@ -82,16 +82,17 @@ class LibraryChecker : ModuleEditor {
   }
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
-    if (opcode == kCall) return ReadCall(place, Number());
+    if (opcode == kCall || opcode == kReturnCall)
+      return ReadCall(place, opcode == kReturnCall, Number());
     Operands(opcode);
     if (!is_checked_ || !understood_) return;
     if (const auto access = MemoryAccessAt(module_, place)) CheckAccess(place, *access);
   }
 
-  void ReadCall(std::size_t place, std::uint64_t callee) {
+  void ReadCall(std::size_t place, bool is_tail, std::uint64_t callee) {
     if (!functions_.contains(callee)) return;
     const Origin& target = functions_.at(callee);
-    if (ChecksOneWord(target)) return GuardCheck(place);
+    if (ChecksOneWord(target) && !is_tail) return GuardCheck(place);
     if (IsCheckedByCaller(target) && MayTouchPoison(origin_)) return;
     const auto before = hooks_.find("__asan_before_" + std::string(target.symbol));
     const auto after = hooks_.find("__asan_after_" + std::string(target.symbol));
@@ -123,6 +124,7 @@ class LibraryChecker : ModuleEditor {
       call(after->second);
       AppendInstruction(code, kLocalGet, result);
     }
+    if (is_tail) AppendBytes(code, {kReturn});
     Splice(place, position_, code, std::move(origins));
   }
 

@@ -46,6 +46,7 @@ class LoopFinder : protected ModuleEditor {
   virtual void Found(const Loop& loop) = 0;
 
   void ReadFunction(std::size_t place, std::size_t end) override;
+  void ReadInstruction(std::size_t place, std::uint8_t opcode) override;
 
  private:
   struct OpenLoop {
@@ -55,7 +56,6 @@ class LoopFinder : protected ModuleEditor {
     bool follows_read = false;                  // on every path to this place
   };
 
-  void ReadInstruction(std::size_t place, std::uint8_t opcode) override;
   void ReadOperands(std::size_t place, LoopInstruction& instruction);
   void ReadBranchTable(LoopInstruction& instruction);
   void ReadBranchTarget(LoopInstruction& instruction);

@@ -55,6 +55,25 @@ class LoopPreempter : LoopFinder {
     Splice(begin, after_locals, declaration + static_cast<char>(kI32));
   }
 
+  void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
+    LoopFinder::ReadInstruction(place, opcode);
+    // A cycle of direct calls cannot lead only to later functions.
+    if (opcode == kReturnCallIndirect || (opcode == kReturnCall && OperandAt(place) <= function_))
+      CountBeforeTailCall(place, opcode);
+  }
+
+  // The call gives up only as much padding as the point takes, since later passes need the rest.
+  void CountBeforeTailCall(std::size_t place, std::uint8_t opcode) {
+    std::string code;
+    AppendInstruction(code, kCall, FunctionOf({}, Count(kWeightOfCalls)));
+    const std::size_t end = std::exchange(position_, place + 1);
+    const std::uint64_t callee = Number();
+    const std::size_t size = position_ - place - 1;
+    AppendInstruction(code, opcode, callee, size - std::min(size, code.size()));
+    Splice(place, position_, code);
+    position_ = end;
+  }
+
   void Found(const Loop& loop) override {
     if (loop.shape == LoopShape::kBounded && !all_loops_) return;
     const bool polls = loop.shape == LoopShape::kPolling && points_.poll;
@@ -201,12 +220,17 @@ class LoopPreempter : LoopFinder {
     std::string call;
     AppendInstruction(call, kCall, known != moved_.end() ? known->second : function_types().size());
     if (call.size() > end - begin) return false;
-    if (known == moved_.end()) {
-      moved_[code] = AddFunction("loop", signature, '\0' + code + static_cast<char>(kEnd));
-    }
+    FunctionOf(signature, code);
     call.resize(end - begin, kNop);
     Splice(begin, end, call);
     return true;
+  }
+
+  // Adds the function that consists of `code` when it is first needed.
+  std::uint64_t FunctionOf(const Signature& signature, const std::string& code) {
+    const auto [function, is_new] = moved_.try_emplace(code);
+    if (is_new) function->second = AddFunction("loop", signature, '\0' + code + char{kEnd});
+    return function->second;
   }
 
   const PreemptionPoints& points_;

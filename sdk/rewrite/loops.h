@@ -1,7 +1,8 @@
 // Preemption points in loops; see preemption.h.
 //
 // Iterations count down, and the kernel is called when the counter runs out. The default leaves out
-// only the loops that are known to end by their own progress (loop_shape.h).
+// only the loops that are known to end by their own progress (loop_shape.h). Tail calls can
+// form a loop too, so they count as iterations.
 
 #ifndef BACKTAB_SDK_REWRITE_LOOPS_H_
 #define BACKTAB_SDK_REWRITE_LOOPS_H_

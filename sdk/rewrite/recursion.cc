@@ -152,7 +152,15 @@ class DepthCheckWriter : ModuleEditor {
     return check->second;
   }
 
+  bool UsesOtherTable(const Call& call) {
+    if (call.kind != CallKind::kIndirect || module_[call.begin - 1] == kCall) return false;
+    position_ = call.begin;
+    Number();
+    return Number() != 0;
+  }
+
   void AddCheck(Call call, std::int64_t bytes) {
+    if (UsesOtherTable(call)) return;
     const Signature signature = SignatureOfCallee(call.callee);
     // References cannot be handed to another stack through memory.
     const auto is_number = [](char type) { return type >= kV128; };
@@ -231,12 +239,6 @@ class DepthCheckWriter : ModuleEditor {
     AppendInstruction(code, kGlobalSet, stack_pointer_);
   }
 
-  static std::string Arguments(std::size_t count) {
-    std::string code;
-    for (std::size_t i = 0; i < count; ++i) AppendInstruction(code, kLocalGet, i);
-    return code;
-  }
-
   std::string BodyOfCheck(const Check& check, std::uint64_t outside, std::int32_t number) {
     const std::size_t parameters = SignatureOfCallee(check.callee).parameters.size();
     std::string code = check.bytes < 0 ? std::string{1, 1, kI32} : std::string{0};
@@ -249,7 +251,7 @@ class DepthCheckWriter : ModuleEditor {
     AppendBytes(code, {kI32LessUnsigned, kIf, kNoResult});
     if (check.bytes < 0) AppendLowering(code, check, parameters);
     if (check.bytes > 0) AppendMove(code, -check.bytes);
-    AppendCall(code += Arguments(parameters), check);
+    AppendCall(code += LocalGets(parameters), check);
     if (check.bytes > 0) AppendMove(code, check.bytes);
     if (check.bytes < 0) {
       AppendInstruction(code, kGlobalGet, storage_base_);
@@ -257,7 +259,7 @@ class DepthCheckWriter : ModuleEditor {
       AppendAccess(code, kFirstStoreOpcode, kI32, window_);
     }
     AppendBytes(code, {kReturn, kEnd});
-    code += Arguments(parameters);
+    code += LocalGets(parameters);
     AppendConstant(code, number);
     AppendInstruction(code, kCall, outside);
     return code + char{kEnd};
@@ -318,7 +320,7 @@ class DepthCheckWriter : ModuleEditor {
     AppendBytes(code, {kReturn, kEnd});
 
     const std::size_t parameters = numbered.parameters.size() - 1;
-    std::vector<std::string> retries(count, Arguments(parameters));
+    std::vector<std::string> retries(count, LocalGets(parameters));
     for (std::string& retry : retries) {
       AppendInstruction(retry, kCall, first++);
       AppendBytes(retry, {kReturn});

@@ -16,20 +16,18 @@ class DepthPlanner {
   explicit DepthPlanner(const CallGraph& graph)
       : graph_(graph),
         edges_(graph.size()),
-        is_tail_called_(graph.size()),
+        is_in_chain_(graph.size()),
         is_common_(graph.size()),
         debts_(graph.size()),
         prepaid_(graph.size()) {
     for (std::size_t node = 0; node < graph.size(); ++node) {
-      for (const Call& call : graph[node].calls) {
-        edges_[node].push_back({&call});
-        if (call.kind == CallKind::kTail) is_tail_called_[call.callee] = true;
-      }
+      for (const Call& call : graph[node].calls) edges_[node].push_back({&call});
     }
   }
 
   std::vector<DepthCheck> Run(bool may_check_indirect_calls) {
     KeepCycles();
+    CheckCallsOutOfChains();
     CheckCheapCalls();
     if (may_check_indirect_calls) CheckCallsOfCommonTypes();
     CheckEntriesInCycles();
@@ -72,15 +70,9 @@ class DepthPlanner {
     }
   }
 
-  // A check is a function, which would make a tail call grow the stack.
   void Check(std::size_t caller, Edge& edge) const {
-    const CallKind kind = edge.call->kind;
-    if (kind == CallKind::kTableEntry) {
-      edge.is_checked = !is_tail_called_[caller];
-    } else {
-      edge.is_checked =
-          kind == CallKind::kIndirect ? is_common_[edge.callee()] : kind != CallKind::kTail;
-    }
+    if (is_in_chain_[caller]) return;
+    edge.is_checked = edge.call->kind != CallKind::kIndirect || is_common_[edge.callee()];
   }
 
   // A depth-first search along the calls without a check. `close` gets those that close a cycle,
@@ -138,6 +130,24 @@ class DepthPlanner {
     }
   }
 
+  // A check is a function, which would make a chain of tail calls grow the stack. So all calls that
+  // leave a chain get one, which pays for the caller's frame as well. A chain thus has no debt, and
+  // a large coroutine costs other functions of its type nothing.
+  void CheckCallsOutOfChains() {
+    ForEachEdge([&](std::size_t caller, const Edge& edge) {
+      if (edge.call->kind != CallKind::kTail) return;
+      is_in_chain_[caller] = true;
+      is_in_chain_[edge.callee()] = true;
+    });
+    ForEachEdge([&](std::size_t caller, Edge& edge) {
+      if (!is_in_chain_[caller]) return;
+      const CallKind kind = edge.call->kind;
+      edge.is_checked =
+          kind == CallKind::kTableEntry ? !is_in_chain_[edge.callee()] : kind != CallKind::kTail;
+      prepaid_[caller] = -graph_[caller].engine_frame;
+    });
+  }
+
   // Most functions of a large program are in a cycle only because they can report an error.
   void CheckCheapCalls() {
     ForEachEdge([&](std::size_t caller, Edge& edge) {
@@ -166,23 +176,12 @@ class DepthPlanner {
     });
   }
 
-  // After this, each cycle that is left can be checked at any of its calls.
+  // After this, each cycle that is left has only tail calls, or can be checked at any call.
   void CheckEntriesInCycles() {
     const std::vector<std::size_t> components = FindComponents();
-    std::vector<bool> has_tail_call(edges_.size());
-    const auto is_in_cycle = [&](std::size_t caller, const Edge& edge) {
-      return components[caller] == components[edge.callee()];
-    };
-    ForEachEdge([&](std::size_t caller, const Edge& edge) {
-      if (is_in_cycle(caller, edge) &&
-          (edge.call->kind == CallKind::kTail ||
-           (edge.call->kind == CallKind::kTableEntry && is_tail_called_[caller]))) {
-        has_tail_call[components[caller]] = true;
-      }
-    });
     ForEachEdge([&](std::size_t caller, Edge& edge) {
-      if (is_in_cycle(caller, edge) &&
-          (edge.call->kind == CallKind::kTableEntry || has_tail_call[components[caller]])) {
+      if (edge.call->kind == CallKind::kTableEntry &&
+          components[caller] == components[edge.callee()]) {
         Check(caller, edge);
       }
     });
@@ -194,6 +193,7 @@ class DepthPlanner {
   }
 
   void SumDebt(std::size_t node) {
+    if (is_in_chain_[node]) return;
     std::optional<std::int64_t> deepest;
     for (Edge& edge : edges_[node]) {
       if (debts_[edge.callee()] > GreatestDebt(node, edge)) Check(node, edge);
@@ -208,7 +208,7 @@ class DepthPlanner {
   const CallGraph& graph_;
   // All by node.
   std::vector<std::vector<Edge>> edges_;
-  std::vector<bool> is_tail_called_;
+  std::vector<bool> is_in_chain_;  // whether it makes or gets a tail call that is part of a cycle
   std::vector<bool> is_common_;
   std::vector<std::int64_t> debts_;
   std::vector<std::int64_t> prepaid_;  // the part of the debt that is for callees

@@ -23,9 +23,9 @@ struct DepthCheck {
   std::int64_t bytes;
 };
 
-// Every cycle that grows the stack gets a check, except one that has only indirect calls of rare
-// types that are also tail-called. Calls that are not part of a cycle get none. Unless
-// `may_check_indirect_calls`, all types count as rare.
+// Every cycle that grows the stack gets a check, and a cycle of tail calls gets none. Neither do
+// calls that are not part of a cycle. Unless `may_check_indirect_calls`, only those indirect calls
+// are checked that a function in a chain of tail calls makes.
 std::vector<DepthCheck> PlanDepthChecks(const CallGraph& graph, bool may_check_indirect_calls);
 
 }  // namespace backtab

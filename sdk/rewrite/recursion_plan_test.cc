@@ -59,12 +59,18 @@ TEST(DepthChecks, OfACommonTypePayForItsLargestUncheckedEntry) {
   }
 }
 
-TEST(DepthChecks, LeaveTailCallsOfACommonTypeAlone) {
-  CallGraph graph = Interpreter(100);
+TEST(DepthChecks, OfCallsOutOfAChainOfTailCallsPayForTheCaller) {
+  CallGraph graph = Interpreter(5);
   graph[1].calls.push_back({kTail, 0});
-  graph[2].engine_frame = 80'000;
-  EXPECT_EQ(PlanDepthChecks(graph, true).size(), 100U);
-  EXPECT_EQ(ChecksOf(graph, kIndirect), 100);
+  graph[1].engine_frame = 80'000;
+  EXPECT_EQ(ChecksOf(graph, kTail), 0);
+  EXPECT_EQ(ChecksOf(graph, kTableEntry), 4);
+  EXPECT_EQ(ChecksOf(graph, kIndirect), 1);
+  for (const auto& [call, bytes] : PlanDepthChecks(graph, true)) {
+    const std::int64_t frame = call.kind == kIndirect ? 80'000 : 128;
+    EXPECT_GE(bytes * kEngineBytesPerByte, frame);
+    EXPECT_LT(bytes * kEngineBytesPerByte, 2 * frame);
+  }
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 /** Lets a program read its own call stack. sdk/rust/backtrace has the other end, and the formats. */
 import { CoreModule } from './core-module.ts';
 import { ModuleBuilder } from './module-builder.ts';
-import { behindDepthCheck, TrapDetails, type CoreInstance } from './trap-details.ts';
+import { behindWrapper, TrapDetails, type CoreInstance } from './trap-details.ts';
 import { getParams, op, valueType } from './wasm-encoder.ts';
 import { OWN_FRAME, wasmFrames } from './wasm-stack.ts';
 
@@ -21,7 +21,7 @@ class Backtraces {
     this.#details = new TrapDetails([instance]);
     this.#names = new Map(this.#module.functionNames());
     for (const [pointer, index] of this.#module.table())
-      this.#pointers.set(behindDepthCheck(index, this.#names.get(index)), pointer);
+      this.#pointers.set(behindWrapper(index, this.#names.get(index)), pointer);
   }
 
   capture(capacity: number): number[][] {

@@ -28,9 +28,9 @@ function debugAddress(module: CoreModule, offset: number): number | undefined {
   return body && unlessMalformed(() => originOf(origins, body.position, offset - body.begin));
 }
 
-/** The table may have a check of the recursion's depth in a function's place. @returns that function */
-export function behindDepthCheck(index: number, name = ''): number {
-  return Number(/^backtab:depth_(\d+)$/.exec(name)?.[1] ?? index);
+/** The table may have a wrapper, such as a depth check, in a function's place. @returns that function */
+export function behindWrapper(index: number, name = ''): number {
+  return Number(/^backtab:(?:depth|wrapper)_(\d+)$/.exec(name)?.[1] ?? index);
 }
 
 /** Answers `undefined` where the binary tells nothing. */
@@ -91,7 +91,7 @@ export class TrapDetails {
     const callee = module.table().get(pointer);
     if (callee === undefined) return undefined;
     const name =
-      module.nameOf(behindDepthCheck(callee, module.nameOf(callee))) ?? `function ${callee}`;
+      module.nameOf(behindWrapper(callee, module.nameOf(callee))) ?? `function ${callee}`;
     return `function signature mismatch: ${name} has the type ${module.typeOf(callee)}, but was called through a pointer as ${type}; declare both with the same parameters and result`;
   }
 
