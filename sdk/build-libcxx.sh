@@ -170,6 +170,4 @@ library libc++abi "$build/cxa_guard.cpp" "${files[@]}"
 "$WASM_AR" rcs "$libraries/libunwind.a" "$build/Unwind-wasm.o"
 
 # runtime/terminate.cc must tell a program's own calls of std::terminate from the compiler's.
-declaration=$(<"$include/__exception/terminate.h")
-printf '%s\n' "${declaration/terminate() _NOEXCEPT/terminate() _NOEXCEPT __asm__(\"backtab_terminate\")}" \
-  >"$include/__exception/terminate.h"
+edit "$include/__exception/terminate.h" 's/void terminate\(\) _NOEXCEPT/& __asm__("backtab_terminate")/'
