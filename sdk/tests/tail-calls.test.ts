@@ -65,9 +65,10 @@ test('a million awaits use no stack in the simulator', longOnly, async (t) => {
 });
 
 for (const flags of [`-O2 -g -DTHREADS ${preemption}`, `-O1 -g ${oldHosts} -mtail-call`]) {
-  test(`code keeps its offsets, and a trap has its frames: ${flags}`, longOnly, async (t) => {
+  test(`a trap has the frames below a chain: ${flags}`, longOnly, async (t) => {
     const program = await compile(t, flags);
-    assert.ok(!readFileSync(program).includes('backtab:origins'));
+    // Code keeps its offsets. The trampoline can enlarge an added function, which is recorded too.
+    if (!flags.includes(oldHosts)) assert.ok(!readFileSync(program).includes('backtab:origins'));
     await expectOk(program);
     expectFrames((await backtab('run', '--runtime=node', program, 'abort')).stderr);
   });
