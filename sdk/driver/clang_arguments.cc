@@ -1,5 +1,6 @@
 #include "clang_arguments.h"
 
+#include <algorithm>
 #include <initializer_list>
 
 #include "../rewrite/access_points.h"
@@ -58,8 +59,9 @@ void AppendArguments(const Configuration& configuration, const CommandLine& comm
   list.insert(list.end(), command.arguments.begin(), command.arguments.end());
   // These assume that link-time optimization sees every class, but some files are compiled without
   // it (compile_steps.h).
-  std::erase(list, "-fwhole-program-vtables");
-  std::erase(list, "-fvirtual-function-elimination");
+  for (const std::string name : {"whole-program-vtables", "virtual-function-elimination"}) {
+    if (std::ranges::count(list, "-f" + name) > 0) list.push_back("-fno-" + name);
+  }
   if (command.standard_headers) {
     Append(list, {"-isystem", configuration.prefix + "/include", "-isystem",
                   configuration.runtime + "/include"});

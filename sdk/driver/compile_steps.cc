@@ -11,6 +11,7 @@
 #include "common_symbols.h"
 #include "coroutines.h"
 #include "coverage.h"
+#include "forced_inlining.h"
 #include "handler_loops.h"
 #include "handler_phis.h"
 #include "ir_dumps.h"
@@ -38,6 +39,11 @@ bool IsAction(const std::string& option) {
 }
 
 bool IsOptionOfLto(const std::string& option) { return option.starts_with("-flto"); }
+
+bool HasOptionWithPrefix(const Job& job, std::string_view prefix) {
+  return std::ranges::any_of(job,
+                             [&](const std::string& word) { return word.starts_with(prefix); });
+}
 
 bool Optimizes(const Job& job) {
   bool optimizes = false;
@@ -78,9 +84,10 @@ Job WithIrInput(const Job& job, const std::string& path) {
   Job result;
   for (std::size_t i = 0; i < job.size() - 2; ++i) {
     if (job[i] == "-mlink-bitcode-file" || job[i] == "-dependency-file" || job[i] == "-MT" ||
+        job[i] == "-serialize-diagnostic-file" ||
         (job[i] == "-mllvm" && job[i + 1].starts_with(kDumpOnlyWith))) {
       ++i;
-    } else if (job[i] != "-discard-value-names") {
+    } else if (job[i] != "-discard-value-names" && !job[i].starts_with("-ftime-trace=")) {
       result.push_back(job[i]);
     }
   }
@@ -94,6 +101,11 @@ std::string ModuleInYaml(std::string_view yaml) {
   TakeTextLine(yaml);
   while (yaml.starts_with("  ")) module.append(TakeTextLine(yaml).substr(2)).append("\n");
   return module;
+}
+
+bool IsStream(std::string_view output) {
+  return output == "-" || output.starts_with("/dev/std") || output.starts_with("/dev/fd/") ||
+         output.starts_with("/proc/");
 }
 
 int CannotWrite(const std::string& path) {
@@ -171,13 +183,20 @@ int CompileCoroutines(const Job& job, const std::string& directory, const JobRun
     return 0;
   }
   const std::string split = directory + "/split.ll";
-  const int status = run(OnlySplittingCoroutines(job, split), "");
-  return status != 0 ? status : compile(WithIrInput(job, split), run);
+  if (!WriteFile(job.back(), WithForcedInliningDeferred(ReadFile(job.back()).value_or(""))))
+    return CannotWrite(job.back());
+  if (const int status = run(OnlySplittingCoroutines(job, split), ""); status != 0) return status;
+  if (!WriteFile(job.back(), WithForcedInliningRestored(ReadFile(split).value_or(""))))
+    return CannotWrite(job.back());
+  return compile(job, run);
 }
 
 int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large, bool has_scanner,
                      const std::string& directory, const JobRunner& run) {
   const std::string path = directory + "/module.ll";
+  // As with clang, no earlier object survives an error.
+  const std::string& object = job[job.size() - kOutputFromEnd];
+  if (!IsStream(object) && IsFile(object)) Remove(object);
   const Job front_end = WithIrOutput(WithOptions(job, {"-disable-llvm-passes"}), path);
   if (const int status = run(front_end, ""); status != 0) return status;
   std::string original = WithSyscallTypes(ReadFile(path).value_or(""), front_end, directory, run);
@@ -198,6 +217,7 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   const bool has_lto = std::ranges::any_of(rest, IsOptionOfLto);
   const bool has_asan = FindSanitizers(job).address;
   if (has_asan) module = WithUncheckedVariableArguments(WithoutRedzonesInSections(module));
+  if (has_asan && !Optimizes(job)) module = WithoutForcedInliningOfHandlers(module);
   if (has_scanner) module = WithUnoptimizedScanners(module);
   module += CustomSectionInIr(CallRecords::kSection,
                               calls.variadic_records + (has_lto ? "" : calls.unit_records), 0);
@@ -205,8 +225,10 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
   const bool has_cleanups = HasSetjmpAndCleanups(module);
   const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
   const bool keeps_frames = has_asan && module.find(" cleanupret ") != std::string::npos;
+  // The back end's warnings would lack their places, and ignore the source's pragmas.
+  const Job quiet = WithOptions(rest, {"-w"});
   if (!has_cleanups && !probes && !keeps_frames && !checks_handlers)
-    return GenerateObject(rest, is_large, directory, run);
+    return GenerateObject(quiet, is_large, directory, run);
   const auto optimize_and_edit = [&](const Job& step, const JobRunner& runner) {
     const std::string inlined = directory + "/inlined.ll";
     if (const int status = runner(WithIrOutput(step, inlined), ""); status != 0) return status;
@@ -220,13 +242,12 @@ int CompileWithEdits(const Job& job, const PassSwitches& switches, bool is_large
     return GenerateObject(WithOptions(WithIrInput(step, inlined), {"-disable-llvm-passes"}),
                           is_large, directory, runner);
   };
-  return has_coroutine ? CompileCoroutines(rest, directory, run, optimize_and_edit)
-                       : optimize_and_edit(rest, run);
+  return has_coroutine ? CompileCoroutines(quiet, directory, run, optimize_and_edit)
+                       : optimize_and_edit(quiet, run);
 }
 
-bool IsStream(std::string_view output) {
-  return output == "-" || output.starts_with("/dev/std") || output.starts_with("/dev/fd/") ||
-         output.starts_with("/proc/");
+bool MayCrashLlvm(std::string_view module) {
+  return HasCoroutine(module) || NeedsRepairedHandlers(module);
 }
 
 // Such a source would only be compiled twice.
@@ -237,8 +258,8 @@ bool IsBoundToNeedSteps(const Attempt& attempt) {
 bool CompleteObject(const Attempt& attempt, std::string_view module) {
   std::string object = ReadFile(attempt.object).value_or("");
   if (!attempt.is_c) {
-    return !HasCoroutine(module) && !NeedsRepairedHandlers(module) &&
-           WithThreadLocalCallsInHandlers(module) == module &&
+    return !MayCrashLlvm(module) && !MayHaveSplitCoroutine(object) &&
+           !HandlerHasTrappingCall(module) &&
            object.find(IsBitcode(object) ? "setjmp" : "__wasm_setjmp") == std::string::npos &&
            !MayDefineVariadicFunction(ReadFile(attempt.source).value_or(""), object);
   }
@@ -265,7 +286,7 @@ std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& argume
                (argument.starts_with("--") && argument.find('=') == std::string::npos) ||
                std::ranges::any_of(
                    std::array{"-x", "-o", "-emit", "-save-temps", "-print", "--output",
-                              "--language"},
+                              "--language", "--optimize", "-Xlinker", "-grecord-"},
                    [&](const char* start) { return argument.starts_with(start); })) {
       return std::nullopt;
     } else if (!argument.starts_with('-')) {
@@ -281,7 +302,9 @@ std::optional<Attempt> AttemptWithoutJobs(const std::vector<std::string>& argume
   }
   attempt.is_c = extension == ".c" && !is_cpp;
   if (attempt.object.empty()) attempt.object = source.stem().string() + ".o";
-  return IsBoundToNeedSteps(attempt) ? std::nullopt : std::optional(attempt);
+  // Only clang's own driver writes the file of -MJ.
+  if (IsBoundToNeedSteps(attempt) && !HasOptionWithPrefix(arguments, "-MJ")) return std::nullopt;
+  return attempt;
 }
 
 Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& directory) {
@@ -299,14 +322,12 @@ bool NeedsRepairedHandlers(std::string_view module) {
   return WithRepairedHandlers(module) != module;
 }
 
-bool AttemptHasMetCoroutine(const std::string& directory) {
-  return HasCoroutine(ReadDumps(directory));
-}
+bool AttemptMayCrash(const std::string& directory) { return MayCrashLlvm(ReadDump(directory)); }
 
 bool FinishAttempt(const Attempt& attempt, int status, const PassSwitches& switches,
                    const std::string& directory) {
-  const std::string module = TakeDumps(directory);
-  if (status != 0) return !HasCoroutine(module);
+  const std::string module = TakeDump(directory);
+  if (status != 0) return !MayCrashLlvm(module);
   const bool probes = switches.simulation && HasSetjmpAndHandlers(module);
   if (!IsFile(attempt.object) || (!probes && CompleteObject(attempt, module))) return true;
   Remove(attempt.object);
@@ -327,9 +348,10 @@ int RunInSteps(const Job& job, const PassSwitches& switches, const std::string& 
     return CompileWithEdits(WithOptions(job, {"-mllvm", kFlagForEachRegion}), switches, is_large,
                             has_scanner, directory, run);
   }
-  // A pipe allows no second attempt.
+  // A pipe allows no second attempt, and an attempt would take the user's own dumps.
   if (switches.compiles_in_steps || has_scanner || std::ranges::count(job, "-fcommon") > 0 ||
-      !IsFile(attempt.source) || IsStream(attempt.object) || IsBoundToNeedSteps(attempt)) {
+      !IsFile(attempt.source) || IsStream(attempt.object) || IsBoundToNeedSteps(attempt) ||
+      HasOptionWithPrefix(job, "-print-")) {
     return CompileWithEdits(job, switches, is_large, has_scanner, directory, run);
   }
   const int status =

@@ -48,9 +48,9 @@ Job CommandOfAttempt(const Attempt& attempt, Job command, const std::string& dir
 // Whether LLVM would generate wrong code for the exception handlers in this optimized IR.
 bool NeedsRepairedHandlers(std::string_view module);
 
-// Whether an unfinished attempt has got as far as a coroutine, on which LLVM can crash. Its failure
-// is then not to be reported.
-bool AttemptHasMetCoroutine(const std::string& directory);
+// Whether an unfinished attempt has reached code on which LLVM can crash. Its failure is then not
+// to be reported.
+bool AttemptMayCrash(const std::string& directory);
 
 // `status` is that of clang. Adds the records of calls to the object. If steps are needed, removes
 // it and returns false.

@@ -9,21 +9,18 @@ bool MayDefineCoroutine(std::string_view source) {
          source.find("co_return") != source.npos;
 }
 
+bool MayHaveSplitCoroutine(std::string_view object) {
+  return object.find(".resume") != object.npos && object.find(".destroy") != object.npos;
+}
+
 bool HasCoroutine(std::string_view module) {
   return module.find("@" + std::string(kCoroutineBegin) + "(") != module.npos;
 }
 
 // All functions get it, because LLVM inlines none into a function with fewer features.
 std::string WithTailCallFeature(std::string_view module) {
-  constexpr std::string_view kFeatures = R"("target-features"=")";
-  std::string result;
-  while (!module.empty()) {
-    std::string line(TakeTextLine(module));
-    const std::size_t at = line.starts_with("attributes #") ? line.find(kFeatures) : line.npos;
-    if (at != line.npos) line.insert(at + kFeatures.size(), "+tail-call,");
-    result.append(line).append("\n");
-  }
-  return result;
+  return WithAttributeReplaced(module, R"("target-features"=")",
+                               R"("target-features"="+tail-call,)");
 }
 
 // Symmetric transfer is marked `musttail`. An indirect call with `fastcc` is coroutine_handle's.

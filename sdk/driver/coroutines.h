@@ -14,8 +14,11 @@ namespace backtab {
 // The intrinsic that every module with a coroutine declares before it is optimized.
 inline constexpr std::string_view kCoroutineBegin = "llvm.coro.begin";
 
-// Whether the source itself has a keyword of coroutines. A wrong answer costs only time.
+// Whether the source itself has a keyword of coroutines.
 bool MayDefineCoroutine(std::string_view source);
+
+// Whether an object has the names of the functions that a coroutine becomes.
+bool MayHaveSplitCoroutine(std::string_view object);
 
 // For the front end's textual IR.
 bool HasCoroutine(std::string_view module);

@@ -13,8 +13,15 @@ constexpr std::string_view kLastPasses = "rel-lookup-table-converter,name-anon-g
 
 std::string DumpDirectory(const std::string& directory) { return directory + "/dump"; }
 
+// LLVM chooses the names of the files.
+std::optional<std::string> AnyDump(const std::string& directory) {
+  const std::optional<std::string> name = FirstInDirectory(DumpDirectory(directory));
+  return name ? std::optional(DumpDirectory(directory) + "/" + *name) : std::nullopt;
+}
+
 std::vector<std::string> DumpOptions(const std::string& passes, const std::string& functions,
                                      const std::string& directory) {
+  Remove(DumpDirectory(directory));
   if (!MakeDirectory(DumpDirectory(directory))) return {};
   std::vector<std::string> options = {"-mllvm", "-print-before=" + passes, "-mllvm",
                                       "-ir-dump-directory=" + DumpDirectory(directory)};
@@ -30,36 +37,29 @@ std::vector<std::string> DumpOptions(const std::string& passes, const std::strin
 std::vector<std::string> CompilerDumpOptions(bool is_c, bool optimizes,
                                              const std::string& directory) {
   // An early pass over the whole module, which differs between LLVM's two pipelines.
-  std::string passes = optimizes ? "forceattrs" : "always-inline";
-  if (is_c) return DumpOptions(passes, "", directory);
-  std::string functions = std::string(kCoroutineBegin).append(",").append(kThreadLocalAddress);
-  if (optimizes) {
-    passes.append(",").append(kLastPasses);
-    functions.append(",").append(kGetException);
-  }
-  return DumpOptions(passes, functions, directory);
+  const std::string first_pass = optimizes ? "forceattrs" : "always-inline";
+  if (is_c) return DumpOptions(first_pass, "", directory);
+  // With ThinLTO, coroutines are still whole after optimization.
+  std::string functions = std::string(kCoroutineBegin) + ",";
+  functions += optimizes ? kGetException : kThreadLocalAddress;
+  return DumpOptions(optimizes ? std::string(kLastPasses) : first_pass, functions, directory);
 }
 
 std::vector<std::string> LinkerDumpOptions(const std::string& directory) {
   return DumpOptions(std::string(kLastPasses), std::string(kGetException), directory);
 }
 
-// LLVM chooses the names of the files.
-std::string TakeDumps(const std::string& directory) {
-  std::string modules;
-  while (const std::optional<std::string> name = FirstInDirectory(DumpDirectory(directory))) {
-    const std::string path = DumpDirectory(directory) + "/" + *name;
-    modules += ReadFile(path).value_or("");
-    Remove(path);
-    if (IsFile(path)) break;
-  }
-  return modules;
+std::string ReadDump(const std::string& directory) {
+  const std::optional<std::string> path = AnyDump(directory);
+  return path ? ReadFile(*path).value_or("") : "";
 }
 
-std::string ReadDumps(const std::string& directory) {
-  std::string modules = TakeDumps(directory);
-  if (!modules.empty()) WriteFile(DumpDirectory(directory) + "/all", modules);
-  return modules;
+std::string TakeDump(const std::string& directory) {
+  const std::optional<std::string> path = AnyDump(directory);
+  if (!path) return "";
+  std::string module = ReadFile(*path).value_or("");
+  Remove(*path);
+  return module;
 }
 
 }  // namespace backtab

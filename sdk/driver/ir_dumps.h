@@ -13,18 +13,18 @@ namespace backtab {
 // Limits all of LLVM's dumps to the modules that declare one of some functions.
 inline constexpr std::string_view kDumpOnlyWith = "-filter-print-funcs=";
 
-// Options for clang. They dump the front end's IR of C. For C++ they dump the IR before and after
-// optimization, but only if it has a coroutine, a thread_local variable or an optimized `catch`.
+// Options for clang. They dump the front end's IR of C. For C++ they dump the optimized IR if it
+// has a `catch`, and at -O0 the IR that has a thread_local variable or a coroutine.
 std::vector<std::string> CompilerDumpOptions(bool is_c, bool optimizes,
                                              const std::string& directory);
 
 // Options for the linker. They dump each module with a `catch` after link-time optimization.
 std::vector<std::string> LinkerDumpOptions(const std::string& directory);
 
-// Removes the dumps, and returns them as one text.
-std::string TakeDumps(const std::string& directory);
-// The same without removing them.
-std::string ReadDumps(const std::string& directory);
+// Returns any one of the dumps, or "" if there is none.
+std::string ReadDump(const std::string& directory);
+// Also removes it.
+std::string TakeDump(const std::string& directory);
 
 }  // namespace backtab
 

@@ -49,6 +49,35 @@ inline std::vector<std::string_view> SplitOperands(std::string_view text) {
   return parts;
 }
 
+// Replaces text in all groups of attributes.
+inline std::string WithAttributeReplaced(std::string_view module, std::string_view old,
+                                         std::string_view replacement) {
+  std::string result;
+  while (!module.empty()) {
+    std::string line(TakeTextLine(module));
+    const std::size_t at = line.starts_with("attributes #") ? line.find(old) : line.npos;
+    if (at != line.npos) line.replace(at, old.size(), replacement);
+    result.append(line).append("\n");
+  }
+  return result;
+}
+
+// The attributes of a group such as "#3", without `words`. Each of those has a space at both ends.
+inline std::string AttributesWithout(std::string_view module, std::string_view group,
+                                     std::initializer_list<std::string_view> words) {
+  const std::string head = "\nattributes " + std::string(group) + " = {";
+  const std::size_t at = module.find(head);
+  if (at == std::string_view::npos) return std::string(" ").append(group);
+  module.remove_prefix(at + head.size());
+  std::string attributes(TakeTextLine(module));
+  attributes.pop_back();
+  for (const std::string_view word : words) {
+    const std::size_t found = attributes.find(word);
+    if (found != std::string::npos) attributes.erase(found, word.size() - 1);
+  }
+  return attributes;
+}
+
 inline std::string AsMetadataString(std::string_view text) {
   constexpr std::string_view kDigits = "0123456789ABCDEF";
   std::string result = "!\"";

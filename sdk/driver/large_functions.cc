@@ -60,17 +60,9 @@ void ForEachFunctionOf(std::size_t blocks, std::string_view module, const Visit&
 
 // The attributes of a group such as "#3", without those that contradict `optnone`.
 std::string UnoptimizedAttributes(std::string_view module, std::string_view group) {
-  const std::string head = "\nattributes " + std::string(group) + " = {";
-  const std::size_t at = module.find(head);
-  if (at == std::string_view::npos) return std::string(group);
-  module.remove_prefix(at + head.size());
-  std::string attributes(TakeTextLine(module));
-  attributes.pop_back();
-  for (const std::string_view word : {" alwaysinline ", " minsize ", " optsize ", " optdebug "}) {
-    const std::size_t found = attributes.find(word);
-    if (found != std::string::npos) attributes.erase(found, word.size() - 1);
-  }
-  return "noinline optnone" + attributes;
+  return "noinline optnone" +
+         AttributesWithout(module, group,
+                           {" alwaysinline ", " minsize ", " optsize ", " optdebug "});
 }
 
 }  // namespace

@@ -167,7 +167,7 @@ class Driver {
     return RunWithNarrowLongWarnings(
         job, added_warnings_, temporary_, [this](const Job& command, const auto& file) {
           const int status = Run(Shorten(command), file);
-          if (status == 0 || file.empty() || !AttemptHasMetCoroutine(temporary_)) return status;
+          if (status == 0 || file.empty() || !AttemptMayCrash(temporary_)) return status;
           Remove(file);
           return 1;
         });
@@ -488,7 +488,8 @@ class Driver {
       std::vector<std::string> dumping = LinkerDumpOptions(temporary_);
       dumping.insert(dumping.begin(), command.begin(), command.end());
       const int status = Run(Shorten(dumping), messages);
-      has_unsafe_lto_ = NeedsRepairedHandlers(TakeDumps(temporary_));
+      for (std::string module; !has_unsafe_lto_ && !(module = TakeDump(temporary_)).empty();)
+        has_unsafe_lto_ = NeedsRepairedHandlers(module);
       if (!has_unsafe_lto_) return status;
     }
     command.insert(command.end(), {"--lto-O0", "--lto-CGO2"});

@@ -13,7 +13,10 @@ namespace {
 class IrDominators {
  public:
   explicit IrDominators(const std::vector<IrBlock>& blocks)
-      : rank_(blocks.size(), kUnreached), parent_(blocks.size(), kUnreached) {
+      : rank_(blocks.size(), kUnreached),
+        parent_(blocks.size(), kUnreached),
+        start_(blocks.size()),
+        size_(blocks.size(), 1) {
     std::vector<std::size_t> order;
     rank_[0] = parent_[0] = 0;
     for (std::vector<std::pair<std::size_t, std::size_t>> path(1); !path.empty();) {
@@ -38,12 +41,19 @@ class IrDominators {
         if (std::exchange(parent_[block], common) != common) has_changed = true;
       }
     }
+    for (std::size_t i = order.size(); i-- > 0;) size_[parent_[order[i]]] += size_[order[i]];
+    std::vector<std::size_t> used(blocks.size(), 1);
+    for (const std::size_t block : order) {
+      start_[block] = start_[parent_[block]] + used[parent_[block]];
+      used[parent_[block]] += size_[block];
+    }
   }
 
   bool IsReachable(std::size_t block) const { return parent_[block] != kUnreached; }
 
   bool Dominates(std::size_t first, std::size_t second) const {
-    return IsReachable(first) && IsReachable(second) && Common(first, second) == first;
+    return IsReachable(first) && IsReachable(second) && start_[second] >= start_[first] &&
+           start_[second] < start_[first] + size_[first];
   }
 
  private:
@@ -59,6 +69,9 @@ class IrDominators {
 
   std::vector<std::size_t> rank_;  // in postorder
   std::vector<std::size_t> parent_;
+  // The range of each subtree in a preorder of the tree.
+  std::vector<std::size_t> start_;
+  std::vector<std::size_t> size_;
 };
 
 bool IsNameOfType(std::string_view token) {
@@ -134,8 +147,8 @@ class PhiInserter {
       blocks_[i].code = std::move(code);
     }
     for (; !incomplete_.empty(); incomplete_.pop_front()) {
-      const auto& [block, value] = incomplete_.front();
-      IrPhi& phi = phis_[incomplete_.front()];
+      const auto& [block, value] = incomplete_.front().first;
+      IrPhi& phi = incomplete_.front().second;
       for (const std::size_t from : blocks_[block].predecessors) {
         const auto edges = std::ranges::count(blocks_[from].successors, block);
         phi.incoming.insert(phi.incoming.end(), static_cast<std::size_t>(edges),
@@ -155,19 +168,22 @@ class PhiInserter {
   }
 
   std::string ValueIn(std::size_t block, const std::string& value, const std::string& type) {
+    std::string name = value;
+    std::vector<std::size_t> passed;
     for (; IsLost(block, value); block = *blocks_[block].predecessors.begin()) {
-      // No path that the program takes leads from here to a use.
-      if (!before_.Dominates(homes_.at(value), block) && !dispatchers_.contains(block))
-        return "poison";
-      if (blocks_[block].predecessors.size() == 1) continue;
-      IrPhi& phi = phis_[{block, value}];
-      if (phi.name.empty()) {
-        phi = function_.NewPhi(type);
-        incomplete_.emplace_back(block, value);
+      passed.push_back(block);
+      if (const auto known = names_.find({block, value}); known != names_.end()) {
+        name = known->second;
+      } else if (!before_.Dominates(homes_.at(value), block) && !dispatchers_.contains(block)) {
+        // No path that the program takes leads from here to a use.
+        name = "poison";
+      } else if (blocks_[block].predecessors.size() > 1) {
+        name = incomplete_.emplace_back(Place(block, value), function_.NewPhi(type)).second.name;
       }
-      return phi.name;
+      if (name != value) break;
     }
-    return value;
+    for (const std::size_t later : passed) names_[{later, value}] = name;
+    return name;
   }
 
   std::string Repaired(std::size_t block, std::string_view line) {
@@ -194,8 +210,8 @@ class PhiInserter {
   const ValueHomes& homes_;
   const IrDominators& before_;
   const IrDominators after_;
-  std::map<Place, IrPhi> phis_;
-  std::deque<Place> incomplete_;
+  std::map<Place, std::string> names_;
+  std::deque<std::pair<Place, IrPhi>> incomplete_;
 };
 
 }  // namespace

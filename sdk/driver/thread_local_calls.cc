@@ -28,14 +28,32 @@ std::vector<std::string> PadsOfBlocks(const std::vector<IrBlock>& blocks) {
   return pads;
 }
 
-bool CallsWrapperWithoutPad(std::string_view line) {
+bool CallsWrapper(std::string_view line) {
   const std::string_view callee = line.substr(line.find('@') + 1);
-  return (callee.starts_with("_ZTW") || callee.starts_with("\"_ZTW")) &&
-         line.find(" = call ") != std::string_view::npos &&
-         line.find("\"funclet\"") == std::string_view::npos;
+  return callee.starts_with("_ZTW") || callee.starts_with("\"_ZTW");
+}
+
+bool IsCallWithoutPad(std::string_view line) {
+  const auto has = [&](std::string_view text) { return line.find(text) != line.npos; };
+  return (has(" call ") || has(" invoke ")) && !has("\"funclet\"") && !has("@llvm.") &&
+         !has(" asm ");
 }
 
 }  // namespace
+
+bool HandlerHasTrappingCall(std::string_view module) {
+  bool is_found = false;
+  WithEditedFunctions(module, " = catchpad ", [&](IrFunction& function) {
+    const std::vector<std::string> pads = PadsOfBlocks(function.blocks());
+    for (std::size_t i = 0; i < pads.size(); ++i) {
+      if (!pads[i].starts_with('%')) continue;
+      for (std::string_view text = function.blocks()[i].code; !text.empty() && !is_found;)
+        is_found = IsCallWithoutPad(TakeTextLine(text));
+    }
+    return false;
+  });
+  return is_found;
+}
 
 std::string WithThreadLocalCallsInHandlers(std::string_view module) {
   return WithEditedFunctions(module, "_ZTW", [](IrFunction& function) {
@@ -47,7 +65,7 @@ std::string WithThreadLocalCallsInHandlers(std::string_view module) {
       std::string code;
       for (std::string_view text = blocks[i].code; !text.empty();) {
         std::string line(TakeTextLine(text));
-        if (CallsWrapperWithoutPad(line)) {
+        if (CallsWrapper(line) && IsCallWithoutPad(line)) {
           // An inlined constructor would unwind to another place than the rest of the handler.
           line.insert(std::min(line.find(", !"), line.size()),
                       " noinline [ \"funclet\"(token " + pads[i] + ") ]");

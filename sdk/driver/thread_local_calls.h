@@ -14,7 +14,10 @@ namespace backtab {
 // The intrinsic that every module with such a wrapper declares.
 inline constexpr std::string_view kThreadLocalAddress = "llvm.threadlocal.address.p0";
 
-// `module` is the front end's textual IR. It stays the same if it has no such call.
+// Whether textual IR has such a call, or what the optimizer has inlined in its place.
+bool HandlerHasTrappingCall(std::string_view module);
+
+// `module` is the front end's textual IR.
 std::string WithThreadLocalCallsInHandlers(std::string_view module);
 
 }  // namespace backtab

@@ -25,7 +25,7 @@ function definition(kind: Kind, seed: number): string {
     const form =
       isCoroutine && !isInHandler && random.below(4) > 0
         ? `co_await ${random.pick(awaited)}`
-        : random.pick(['Work(#)', 'Work(# + a)', 'Retried(#)', '++tally.count']);
+        : random.pick(['Work(#)', 'Work(# + a)', 'Retried(#)', 'TriedTwice(#)', '++tally.count']);
     return form.replace('#', String(event()));
   };
   // Variables of several types stay live across suspensions and handlers.

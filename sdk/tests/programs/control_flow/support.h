@@ -26,6 +26,17 @@ inline unsigned Retried(unsigned event) {
   }
 }
 
+[[gnu::always_inline]] inline unsigned TriedTwice(unsigned event) {
+  for (int i = 0; i < 2; ++i) {
+    try {
+      return Work(event);
+    } catch (const Busy&) {
+      ++event;
+    }
+  }
+  return 0;
+}
+
 struct Guard {
   ~Guard() { Trace(event + static_cast<unsigned>(std::uncaught_exceptions())); }
   unsigned event;
