@@ -8,6 +8,7 @@ endif()
 function(backtab_find_native_library result prefix)
   set(${result} "" PARENT_SCOPE)
   string(REGEX REPLACE "/(lib|lib64|share)(/[^/]+)?/cmake(/[^/]+)?$" "" prefix "${prefix}")
+  string(REGEX REPLACE "/include$" "" prefix "${prefix}")
   string(REGEX REPLACE "[[*?]" "[\\0]" prefix "${prefix}")
   # find_package also searches PREFIX/NAME/lib.
   foreach(directories IN ITEMS "/;/lib/;/lib64/;/lib/*-linux-*/" "/*/lib/;/*/lib64/")

@@ -1,0 +1,56 @@
+/** Projects that the toolchain file's own CMake code could get in the way of. */
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { test } from 'node:test';
+import { heading, Project, setups } from './support.ts';
+
+for (const setup of setups.filter(({ isWrapped }) => !isWrapped)) {
+  test(`a project may replace find_path (${setup.name})`, async (t) => {
+    const lists = `${heading('C')}
+macro(find_path)
+  _find_path(\${ARGV})
+endmacro()
+find_path(header stdio.h REQUIRED)`;
+    await new Project(t, { 'CMakeLists.txt': lists }, setup.isNew).build(setup, '.');
+  });
+
+  test(`the headers of a native prefix are not searched (${setup.name})`, async (t) => {
+    const files = {
+      'CMakeLists.txt': `${heading('C')}find_path(header native.h)\nmessage(STATUS \${header})`,
+      'native/include/native.h': '',
+      'a.c': 'int a;',
+      'native/lib/libnative.so': '',
+    };
+    const project = new Project(t, files, setup.isNew);
+    await project.run('cc', '-shared', 'a.c', '-o', 'native/lib/libnative.so');
+    project.env['CMAKE_INCLUDE_PATH'] = project.path('native/include');
+    assert.match(await project.build(setup, '.'), /header-NOTFOUND/);
+  });
+
+  test(`a library keeps its name beside computed names (${setup.name})`, async (t) => {
+    const lists = `${heading('C')}
+add_library(one SHARED a.c)
+add_library(two SHARED a.c)
+add_library(twin STATIC a.c)
+set_target_properties(twin PROPERTIES OUTPUT_NAME $<IF:$<PLATFORM_ID:Windows>,two_static,two>)
+set_target_properties(one PROPERTIES ARCHIVE_OUTPUT_DIRECTORY_DEBUG out)`;
+    const project = new Project(t, { 'CMakeLists.txt': lists, 'a.c': '' }, setup.isNew);
+    await project.build(setup, '.', '-DCMAKE_BUILD_TYPE=Debug');
+    for (const name of ['out/libone.a', 'libtwo.a', 'libtwo.so'])
+      assert.ok(existsSync(project.path(`build/${name}`)), name);
+  });
+
+  test(`links that only static libraries allow name the option (${setup.name})`, async (t) => {
+    const project = new Project(t, { 'a.c': '' }, setup.isNew);
+    for (const two of ['MODULE a.c)', 'STATIC a.c)\ntarget_link_libraries(two my::one)']) {
+      project.write({
+        'CMakeLists.txt': `${heading('C')}
+add_library(one SHARED a.c)
+add_library(my::one ALIAS one)
+add_library(two ${two}
+target_link_libraries(one two)`,
+      });
+      await assert.rejects(project.build(setup, '.'), /-DBACKTAB_SHARED_AS_STATIC=ON/);
+    }
+  });
+}
