@@ -23,6 +23,7 @@ struct ObjectSymbol {
     kUndefined = 0x10,
     kExported = 0x20,
     kExplicitName = 0x40,  // An undefined symbol has another name than its import.
+    kUsed = 0x80,
     kThreadLocal = 0x100,
   };
 

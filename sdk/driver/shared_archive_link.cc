@@ -9,6 +9,7 @@
 #include <span>
 #include <string_view>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "bitcode_symbols.h"
@@ -50,8 +51,12 @@ class SharedArchiveEditor {
       files_[entry->second].uses.push_back(input);
     }
     if (std::ranges::none_of(files_, &File::is_shared)) return {};
-    for (File& file : files_) ReadSymbols(file);
+    for (File& file : files_) ListSymbols(file);
     for (File& file : files_) SettleDuplicates(file);
+    // A shared object contains what it uses of archives, so it can be first.
+    for (std::size_t i = files_.size(); i-- > 0;) {
+      if (files_[i].is_shared_object) AddConstructors(files_[i]);
+    }
     for (std::size_t i = files_.size(); i-- > 0;) AddConstructors(files_[i]);
     for (File& file : files_) WriteCopy(file);
     for (const auto& [position, words] : replacements_) {
@@ -78,10 +83,18 @@ class SharedArchiveEditor {
     std::string number;
     std::vector<LinkerInput> uses;
     bool is_shared = false;
+    bool is_shared_object = false;  // made with -shared
     bool is_initialized = false;
     SharedArchive archive;
     std::vector<Member> members;
     std::set<std::string> renamed;
+    std::unordered_set<std::string> weak_definitions;
+    std::map<std::string, std::string> wrapped;
+
+    // The symbol that a reference leads to under the library's --wrap.
+    std::string Target(const std::string& name) const {
+      return wrapped.contains(name) ? wrapped.at(name) : name;
+    }
   };
 
   struct Definition {
@@ -98,10 +111,36 @@ class SharedArchiveEditor {
     if (std::optional<SharedArchive> archive = ReadSharedArchive(path)) {
       file.is_shared = true;
       file.archive = std::move(*archive);
+      for (const std::string& name : file.archive.wrapped) {
+        // With the same option for the program, the linker does this.
+        const auto wraps = [&](const std::string& word, const std::string& next) {
+          return word.ends_with("-wrap=" + name) || (word.ends_with("-wrap") && next == name);
+        };
+        if (std::ranges::adjacent_find(arguments_, wraps) != arguments_.end()) continue;
+        file.wrapped["__real_" + name] = name;
+        file.wrapped[name] = "__wrap_" + name;
+      }
+      ReadSymbols(file);
+      DropSpareCopies(file);
     }
   }
 
-  void ReadSymbols(File& file) {
+  // Many libraries may contain the same large static one.
+  void DropSpareCopies(File& file) {
+    const std::set<std::size_t> linked = LinkedMembers(file);
+    std::size_t kept = 0;
+    for (std::size_t i = 0; i < file.members.size(); ++i) {
+      if (linked.contains(i) || file.members[i].has_constructors ||
+          spare_members_.insert(file.archive.members[i].content).second) {
+        std::swap(file.members[kept], file.members[i]);
+        std::swap(file.archive.members[kept++], file.archive.members[i]);
+      }
+    }
+    file.members.resize(kept);
+    file.archive.members.resize(kept);
+  }
+
+  static void ReadSymbols(File& file) {
     if (!file.is_shared) file.archive.members = ReadMembers(file.path, ReadFile);
     file.members.resize(file.archive.members.size());
     for (std::size_t i = 0; i < file.members.size(); ++i) {
@@ -110,10 +149,29 @@ class SharedArchiveEditor {
       ObjectFile object = ReadObject(content).value_or(ObjectFile());
       member.symbols = IsBitcode(content) ? BitcodeSymbols(content) : std::move(object.symbols);
       member.has_constructors = !object.constructors.empty();
-      const bool is_own = i < file.archive.own_end;
+      if (object.needed && file.archive.members[i].name == file.path) file.is_shared_object = true;
       for (const ObjectSymbol& symbol : member.symbols) {
         if (symbol.name == "llvm.global_ctors" || symbol.name == "llvm.global_dtors")
           member.has_constructors = true;
+      }
+    }
+  }
+
+  void ListSymbols(File& file) {
+    if (!file.is_shared) ReadSymbols(file);
+    for (std::size_t i = 0; i < file.members.size(); ++i) {
+      const Member& member = file.members[i];
+      const bool is_own = i < file.archive.own_end;
+      for (const ObjectSymbol& symbol : member.symbols) {
+        const bool is_weak = (symbol.flags & ObjectSymbol::kWeak) != 0;
+        if (symbol.IsReference()) {
+          if (is_weak) weak_references_.insert(symbol.name);
+          if (symbol.name.starts_with("__start_")) sections_.insert(symbol.name.substr(8));
+        } else if (file.is_shared_object) {
+          in_shared_objects_.insert(symbol.name);
+        } else if (is_own && is_weak) {
+          file.weak_definitions.insert(symbol.name);
+        }
         if (!IsStrongDefinition(symbol)) continue;
         definitions_[NameInSource(symbol.name)].push_back(
             {&file, &member, is_own, is_own && (symbol.flags & ObjectSymbol::kHidden) != 0});
@@ -151,10 +209,15 @@ class SharedArchiveEditor {
     std::unordered_map<std::string_view, std::size_t> definers;
     std::vector<std::size_t> pending;
     for (std::size_t i = 0; i < file.members.size(); ++i) {
-      if (i < file.archive.whole_end) pending.push_back(i);
+      if (i < file.archive.whole_end || file.is_shared_object) pending.push_back(i);
       for (const ObjectSymbol& symbol : file.members[i].symbols) {
         if (symbol.IsDefinition()) definers.emplace(symbol.name, i);
       }
+    }
+    for (const std::string& option : file.archive.defaults) {
+      const auto definer = definers.find(option.substr(option.find('=') + 1));
+      if (option.starts_with("-Wl,--undefined=") && definer != definers.end())
+        pending.push_back(definer->second);
     }
     std::set<std::size_t> linked(pending.begin(), pending.end());
     while (!pending.empty()) {
@@ -162,7 +225,7 @@ class SharedArchiveEditor {
       pending.pop_back();
       for (const ObjectSymbol& symbol : member.symbols) {
         if (!symbol.IsReference() || (symbol.flags & ObjectSymbol::kWeak) != 0) continue;
-        const auto definer = definers.find(symbol.name);
+        const auto definer = definers.find(file.Target(symbol.name));
         if (definer != definers.end() && linked.insert(definer->second).second)
           pending.push_back(definer->second);
       }
@@ -170,9 +233,44 @@ class SharedArchiveEditor {
     return linked;
   }
 
+  // Whether -shared has copied a member with constructors, which must not run twice.
+  bool IsInSharedObject(const ObjectFile& object) const {
+    const auto is_missing = [&](const ObjectSymbol& symbol) {
+      return IsStrongDefinition(symbol) && !in_shared_objects_.contains(symbol.name);
+    };
+    return !object.constructors.empty() &&
+           in_shared_objects_.contains(object.symbols[object.constructors.back()].name) &&
+           std::ranges::any_of(object.symbols, IsStrongDefinition) &&
+           std::ranges::none_of(object.symbols, is_missing);
+  }
+
+  // A symbol that the program may use although the linker would not take its member for it.
+  std::optional<ObjectSymbol> OverlookedSymbol(const File& file, std::size_t index) {
+    if (index >= file.archive.own_end) return std::nullopt;
+    const ArchiveMember& stored = file.archive.members[index];
+    const bool names_section = std::ranges::any_of(sections_, [&](const std::string& name) {
+      return stored.content.find(name) != std::string::npos;
+    });
+    const auto is_overlooked = [&](const ObjectSymbol& symbol) {
+      if (names_section && symbol.kind == ObjectSymbol::kDataSymbol && !symbol.IsReference() &&
+          (symbol.flags & ObjectSymbol::kUsed) != 0) {
+        return true;
+      }
+      return IsStrongDefinition(symbol) && !file.members[index].flags.contains(symbol.name) &&
+             (weak_references_.contains(symbol.name) ||
+              file.weak_definitions.contains(symbol.name));
+    };
+    if (!names_section && std::ranges::none_of(file.members[index].symbols, is_overlooked))
+      return std::nullopt;
+    const ObjectFile object = ReadObject(Compiled(stored)).value_or(ObjectFile());
+    const auto found = std::ranges::find_if(object.symbols, is_overlooked);
+    return found == object.symbols.end() ? std::nullopt : std::optional(*found);
+  }
+
   // Lists a library's constructors, after those of the libraries that it needs.
   void AddConstructors(File& file) {
-    if (!file.is_shared || std::exchange(file.is_initialized, true)) return;
+    if ((!file.is_shared && !file.is_shared_object) || std::exchange(file.is_initialized, true))
+      return;
     for (const std::string& needed : file.archive.needed) {
       for (File& other : files_) {
         if (BaseName(other.path) == BaseName(needed)) AddConstructors(other);
@@ -189,9 +287,11 @@ class SharedArchiveEditor {
         continue;
       }
       const ObjectFile object = ReadObject(Compiled(member)).value_or(ObjectFile());
+      const bool is_required = file.is_shared_object || !IsInSharedObject(object);
       for (std::size_t j = 0; j < object.priorities.size(); ++j) {
-        by_priority.insert({object.priorities[j],
-                            {prefix + std::to_string(j), file.path + "(" + member.name + ")"}});
+        by_priority.insert(
+            {object.priorities[j],
+             {prefix + std::to_string(j), file.path + "(" + member.name + ")", is_required}});
       }
     }
     for (const auto& [priority, constructor] : by_priority) constructors_.push_back(constructor);
@@ -224,14 +324,23 @@ class SharedArchiveEditor {
       return (symbol.IsReference() || (is_own && symbol.IsDefinition())) &&
              file.renamed.contains(symbol.name);
     };
-    if (member.prefix.empty() && member.flags.empty() &&
-        (member.has_constructors || std::ranges::none_of(member.symbols, is_renamed))) {
+    const auto is_wrapped = [&](const ObjectSymbol& symbol) {
+      return symbol.IsReference() && file.wrapped.contains(symbol.name);
+    };
+    std::optional<ObjectSymbol> overlooked = OverlookedSymbol(file, index);
+    if (member.prefix.empty() && member.flags.empty() && !overlooked &&
+        (member.has_constructors || (std::ranges::none_of(member.symbols, is_renamed) &&
+                                     std::ranges::none_of(member.symbols, is_wrapped)))) {
       return false;
     }
     const std::string& content = Compiled(stored);
     std::optional<ObjectFile> object = ReadObject(content);
     if (!object) return false;
     for (ObjectSymbol& symbol : object->symbols) {
+      if (is_wrapped(symbol)) {
+        symbol.name = file.Target(symbol.name);
+        symbol.flags |= ObjectSymbol::kExplicitName;
+      }
       if (is_renamed(symbol)) {
         symbol.name += ".lib" + file.number;
         if (symbol.IsReference()) symbol.flags |= ObjectSymbol::kExplicitName;
@@ -244,6 +353,13 @@ class SharedArchiveEditor {
       alias.name = member.prefix + std::to_string(i);
       alias.flags = ObjectSymbol::kWeak;
       object->symbols.push_back(std::move(alias));
+    }
+    if (overlooked) {
+      overlooked->name = "__take_" + file.number + "_" + std::to_string(index);
+      overlooked->flags &= ObjectSymbol::kUsed | ObjectSymbol::kThreadLocal;
+      overlooked->flags |= ObjectSymbol::kWeak;
+      object->symbols.push_back(*overlooked);
+      arguments_.push_back("--undefined=" + overlooked->name);
     }
     stored.content = WithSymbols(content, object->symbols);
     return true;
@@ -284,6 +400,12 @@ class SharedArchiveEditor {
   // linker takes only one of them.
   std::unordered_map<std::string, std::string> static_prefixes_;
   std::unordered_map<std::string, std::string> compiled_;
+  // The contents of static libraries' members that their shared one does not use.
+  std::unordered_set<std::string> spare_members_;
+  std::unordered_set<std::string> weak_references_;
+  std::unordered_set<std::string> in_shared_objects_;
+  // Those that some code walks through, from __start_NAME on.
+  std::set<std::string> sections_;
   std::vector<LibraryConstructor> constructors_;
   // By position among the arguments, the last first.
   std::map<std::size_t, std::vector<std::string>, std::greater<>> replacements_;

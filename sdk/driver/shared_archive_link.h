@@ -3,7 +3,8 @@
 // The linker gets edited copies of them. Their constructors become ordinary functions with unique
 // names, which a generated function calls before the program's own constructors. That also makes
 // the linker take their members. A symbol that another file defines too becomes weak, or gets
-// another name if it is hidden.
+// another name if it is hidden. Members that only a weak symbol or a section leads to get a
+// symbol that the linker is told to look for.
 
 #ifndef BACKTAB_SDK_DRIVER_SHARED_ARCHIVE_LINK_H_
 #define BACKTAB_SDK_DRIVER_SHARED_ARCHIVE_LINK_H_

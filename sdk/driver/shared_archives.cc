@@ -9,6 +9,7 @@
 
 #include "ir_text.h"
 #include "jobs.h"
+#include "link_step.h"
 #include "object_file.h"
 #include "system.h"
 
@@ -100,6 +101,24 @@ struct SharedArchiveParts {
 
   void AddOption(const std::string& option) { lines += "option=" + option + "\n"; }
 
+  // CMake mixes a library's own link options, most of which only suit ELF, with those of its
+  // private dependencies.
+  void AddLinkOption(const std::string& previous, std::string word) {
+    if (previous == "-u" || previous == "--undefined") word = "--undefined=" + word;
+    if (previous == "-wrap" || previous == "--wrap") word = "--wrap=" + word;
+    if (previous == "-z") word = "-z" + word;
+    if (word.starts_with("--wrap=") || word.starts_with("-wrap="))
+      lines += word.substr(word.find('w')) + "\n";
+    if (word.starts_with("-fsanitize=") || word.starts_with("-L")) AddOption(word);
+    for (const char* start :
+         {"-zstack-size=", "--initial-memory=", "--max-memory=", "--undefined=", "--dlopen=",
+          "--export-dynamic-symbol=", "-fconservative-gc", "-fpreempt-loops", "-fprocesses",
+          "-frecursion-frames", "-fsimulation"}) {
+      if (word.starts_with(start))
+        lines += (word[1] == 'f' ? "default=" : "default=-Wl,") + word + "\n";
+    }
+  }
+
   std::string Join() {
     std::vector<ArchiveMember> members = {{"shared-library.o", std::string(kEmptyObject)}};
     AppendCustomSection(members[0].content, kDescriptionSection,
@@ -148,17 +167,20 @@ std::optional<SharedArchive> ReadSharedArchive(const std::string& path) {
     if (line.starts_with("whole=")) archive.whole_end = std::min(count, archive.members.size());
     if (line.starts_with("needed=")) archive.needed.emplace_back(value);
     if (line.starts_with("option=")) archive.options.emplace_back(value);
+    if (line.starts_with("default=")) archive.defaults.emplace_back(value);
+    if (line.starts_with("wrap=")) archive.wrapped.emplace_back(value);
   }
   return archive;
 }
 
-std::string WriteSharedArchive(const std::vector<std::string>& arguments,
-                               const std::string& prefix) {
+std::string WriteSharedArchive(const std::vector<std::string>& arguments, const std::string& prefix,
+                               const std::vector<std::string>& libraries) {
   if (arguments.empty()) return std::string(kSharedArchiveOption) + " needs the name of a file";
   LibrarySearch search(arguments, prefix);
   SharedArchiveParts parts;
   bool passes_on = false;
   bool is_whole = false;
+  std::string previous;
   for (const std::string& argument : InOneSpelling({arguments.begin() + 1, arguments.end()})) {
     const std::string word = WithoutWl(argument);
     const std::string path = search.Next(word);
@@ -166,10 +188,18 @@ std::string WriteSharedArchive(const std::vector<std::string>& arguments,
       passes_on = true;
     } else if (path.empty() && (word.ends_with("-whole-archive") || word == "--pop-state")) {
       is_whole = word == "--whole-archive" || word == "-whole-archive";
-    } else if ((path.empty() || !parts.AddFile(path, is_whole)) &&
-               (passes_on || word.starts_with("-fsanitize="))) {
-      parts.AddOption(argument);
+    } else if (!path.empty() && IsInLibraries(path, libraries)) {
+      // The program may be linked by a toolchain in another place.
+      parts.AddOption("-L" + std::filesystem::path(path).parent_path().string());
+      parts.AddOption("-l:" + BaseName(path));
+    } else if (path.empty() || !parts.AddFile(path, is_whole)) {
+      if (passes_on) {
+        parts.AddOption(argument);
+      } else {
+        parts.AddLinkOption(previous, word);
+      }
     }
+    previous = word;
   }
   return WriteFile(arguments[0], parts.Join()) ? "" : "cannot write " + arguments[0];
 }
@@ -188,19 +218,27 @@ std::vector<std::string> WithNeededLibraries(std::vector<std::string> arguments,
     libraries.emplace_back(path, std::move(*library));
     return true;
   };
-  for (const std::string& argument : InOneSpelling(arguments)) {
+  std::set<std::string> seen;
+  const auto follow = [&](const std::string& argument) {
+    seen.insert(argument);
     const std::string word = WithoutWl(argument);
     const std::string path =
         search.Next(word.starts_with("--dlopen=") ? word.substr(word.rfind('=') + 1) : word);
     if (add(path) && argument.starts_with("-l"))
       std::ranges::replace(arguments, argument, "-l:" + BaseName(path));
-  }
+  };
+  std::ranges::for_each(InOneSpelling(arguments), follow);
   if (libraries.empty()) return arguments;
   std::vector<std::string> added = {"-x", "none", "-Wl,--no-whole-archive"};
   // NOLINTNEXTLINE(modernize-loop-convert): it grows.
   for (std::size_t i = 0; i < libraries.size(); ++i) {
     const auto [path, library] = libraries[i];
     added.insert(added.end(), library.options.begin(), library.options.end());
+    for (const std::string& option : library.defaults) {
+      if (seen.contains(option)) continue;
+      arguments.insert(arguments.begin(), option);
+      follow(option);
+    }
     for (const std::string& recorded : library.needed) {
       if (!names.contains(BaseName(recorded)))
         add(added.emplace_back(FindNeeded(recorded, path, search)));

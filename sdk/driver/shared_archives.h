@@ -29,6 +29,10 @@ struct SharedArchive {
   std::vector<std::string> needed;
   // What it adds to the command line of a program, such as -lstdc++.
   std::vector<std::string> options;
+  // The same for options that the program may override, such as the size of the stack.
+  std::vector<std::string> defaults;
+  // The symbols that it was linked with --wrap for.
+  std::vector<std::string> wrapped;
 };
 
 bool IsSharedArchive(std::string_view content);
@@ -36,10 +40,11 @@ bool IsSharedArchive(std::string_view content);
 // Returns nothing for any other file.
 std::optional<SharedArchive> ReadSharedArchive(const std::string& path);
 
-// `arguments` are OUTPUT [OPTION]... -- [OBJECT | LIBRARY | OPTION]..., as for the compiler. Only
-// sanitizers and the options after "--" are passed on to programs. Returns a problem, or "".
-std::string WriteSharedArchive(const std::vector<std::string>& arguments,
-                               const std::string& prefix);
+// `arguments` are OUTPUT [OPTION]... -- [OBJECT | LIBRARY | OPTION]..., as for the compiler.
+// Programs get the options after "--", and those before it that concern a whole program.
+// `libraries` are the toolchain's own directories. Returns a problem, or "".
+std::string WriteSharedArchive(const std::vector<std::string>& arguments, const std::string& prefix,
+                               const std::vector<std::string>& libraries);
 
 // Returns a program's command line with all that its shared archives need.
 std::vector<std::string> WithNeededLibraries(std::vector<std::string> arguments,
