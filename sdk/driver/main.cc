@@ -78,7 +78,8 @@ class Driver {
     if (arguments.size() > 1 && arguments[0] == "--finish-go") return FinishGo(arguments);
     const std::vector<std::string> words = ExpandResponseFiles(arguments, ReadFile);
     if (const auto at = std::ranges::find(words, kSharedArchiveOption); at != words.end()) {
-      const std::string problem = WriteSharedArchive({at + 1, words.end()}, configuration_.prefix);
+      const std::string problem =
+          WriteSharedArchive({at + 1, words.end()}, configuration_.prefix, Libraries());
       return problem.empty() ? 0 : Fail(problem);
     }
     if (std::ranges::count(words, "--scan-modules") > 0) return ScanModules(words);
