@@ -75,16 +75,18 @@ edit "$include/syncstream" '/^# *include <streambuf>/a #include <__additions/syn
 exports=$sysroot/share/libc++/v1/std
 for header in chrono execution; do edit "$exports/$header.inc" 's/ifdef _LIBCPP_ENABLE_EXPERIMENTAL/if 1/'; done
 edit "$exports/chrono.inc" 's,// (using std::chrono::clock_),\1,'
-# As with g++, -fcoroutines works before C++20.
+edit "$exports/ostream.inc" '/if 0$/{N;/emit_on_flush/s/if 0/if _LIBCPP_HAS_RTTI/;}'
+# As with g++, -fcoroutines works from C++14 on.
 for header in "$include"/{coroutine,__coroutine/*.h}; do
-  edit "$header" 's/^# *if _LIBCPP_STD_VER >= 20/& || !__is_identifier(co_await)/'
+  edit "$header" 's/^# *if _LIBCPP_STD_VER >= 20/& || (_LIBCPP_STD_VER >= 14 \&\& !__is_identifier(co_await))/'
 done
 edit "$include/__coroutine/coroutine_handle.h" '/strong_ordering$/i #if _LIBCPP_STD_VER >= 20' \
   '/^operator<=>/,/^}/s/^}/}\n#endif/'
-# <bits/stdc++.h> has libstdc++'s function of this name, which also takes signed numbers.
+# <bits/gcd.h> has libstdc++'s function of this name, which also takes signed numbers.
 sed -i 's/\b__gcd(/__unsigned_gcd(/' "$include/__numeric/gcd_lcm.h"
-# libstdc++'s parallel algorithms need oneTBB. The real library comes earlier in the search path.
-echo '!<arch>' >"$libraries/libtbb.a"
+# libstdc++'s parallel algorithms need oneTBB. A build that searches for it must not find this.
+mkdir -p "$libraries/empty"
+echo '!<arch>' >"$libraries/empty/libtbb.a"
 
 # -O2 takes a third longer to compile and is hardly faster. Without __unix__, std::messages has no
 # catalogs, for which every program with streams would link the file system.

@@ -90,6 +90,16 @@ test('<bits/stdc++.h> compiles in every standard', longOnly, async () => {
     });
 });
 
+test("<numeric> has __gcd, and a program's own clock_cast has precedence", longOnly, async () => {
+  const stdin = `#include <chrono>
+    #include <numeric>
+    using namespace std::chrono;
+    template <class To, class From, class Unit>
+    constexpr auto clock_cast(const time_point<From, Unit>&) { return std::__gcd(4U, 6U); }
+    static_assert(clock_cast<system_clock>(sys_days()) == 2);`;
+  await runOk(drivers.cxx, ['-std=c++20', ...syntaxOnly], { stdin });
+});
+
 test("the guide's table lists only what g++ has and this library lacks", longOnly, async () => {
   const guide = readFileSync(join(root, 'docs/guide/languages.md'), 'utf8');
   const version = parseInt((await runOk('g++', ['-dumpversion'])).stdout);

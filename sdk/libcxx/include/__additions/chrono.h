@@ -41,8 +41,10 @@ struct __on_clock {
   }
 };
 
-template <class _To, class _From, class _Duration>
-auto clock_cast(const time_point<_From, _Duration>& __time) {
+// The empty pack gives precedence to a program's own clock_cast, such as the date library's.
+template <class _To, class _From, class _Duration, class... _None>
+  requires(sizeof...(_None) == 0)
+auto clock_cast(const time_point<_From, _Duration>& __time, _None...) {
   constexpr __on_clock<_To> __to;
   constexpr __on_clock<system_clock> __system;
   constexpr __on_clock<utc_clock> __utc;

@@ -3,6 +3,10 @@
 
 #include <bits/parallel_overload.h>
 
+#if _LIBCPP_STD_VER >= 17
+#include <bits/gcd.h>
+#endif
+
 _LIBCPP_PUSH_MACROS
 #include <__undef_macros>
 

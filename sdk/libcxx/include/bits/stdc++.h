@@ -119,13 +119,10 @@
 #include <print>
 #endif
 
-// Programs that include this header often call these two internal functions of libstdc++.
-namespace std {
+// Programs that include this header often call libstdc++'s internal __gcd and __lg.
+#include <bits/gcd.h>
 
-template <class _Integer>
-_LIBCPP_CONSTEXPR _Integer __gcd(_Integer __one, _Integer __other) {
-  return __other == 0 ? __one : std::__gcd<_Integer>(__other, __one % __other);
-}
+namespace std {
 
 template <class _Integer>
 _LIBCPP_CONSTEXPR _Integer __lg(_Integer __value) {
