@@ -69,6 +69,7 @@ void AppendArguments(const Configuration& configuration, const CommandLine& comm
   }
   Append(list, {"-L" + configuration.prefix + "/lib", "-L" + configuration.runtime,
                 "-L" + configuration.sysroot + "/lib"});
+  if (command.may_lack_tbb) list.push_back("-L" + configuration.sysroot + "/lib/empty");
   // Not every step uses all of our options. This comes after the user's, where Meson makes it an
   // error.
   list.push_back("-Wno-unused-command-line-argument");

@@ -57,6 +57,8 @@ struct CommandLine {
   bool default_libraries = true;
   // Whether -lc is among the arguments, which then stands for the kernel, too.
   bool names_libc = false;
+  // Builds pass -ltbb for libstdc++'s parallel algorithms. Those that ask for it want its headers.
+  bool may_lack_tbb = false;
   // False after -nostdinc or -nostdlibinc.
   bool standard_headers = true;
   // False after -nostdlib++.
