@@ -187,6 +187,9 @@ class Parser {
   CommandLine Parse() {
     while (position_ < input_.size()) ParseArgument();
     if (wants_concepts_ && has_cpp_source_) RequireCpp20(result_.arguments);
+    // clang does not pass this option on to its compiler, which would apply it to C as well.
+    if (has_cpp_source_)
+      std::ranges::replace(result_.arguments, std::string("-fcoroutines"), "-Xclang=-fcoroutines");
     if (std::ranges::count(input_, "-Werror") > 0 && !ProbesAnyOption(input_)) {
       TolerateGccOptions(result_.arguments);
     }
@@ -390,6 +393,7 @@ class Parser {
       result_.has_input = true;
       only_headers_ = false;
       if (name && !Contains(kBuiltInLibraries, *name)) Keep("-l" + *name);
+      if (name == "tbb") result_.may_lack_tbb = ProbesOption(input_, position_ - 1) == Probing::kNo;
       if (name == "c") result_.names_libc = true;
       if (name && (*name == "stdc++" || *name == "supc++")) result_.cpp = true;
       return true;

@@ -44,8 +44,6 @@ bool IsForOtherProcessor(std::string_view option) {
 }
 
 std::optional<std::string> ClangSpelling(std::string_view option) {
-  // clang accepts this option, but does not pass it on to its compiler.
-  if (option == "-fcoroutines") return "-Xclang=-fcoroutines";
   const std::string value(option.substr(option.find('=') + 1));
   if (value.empty() || value.find_first_not_of("0123456789") != std::string::npos) return {};
   if (option.starts_with("-flto=")) return "-flto";
@@ -60,7 +58,15 @@ void RequireCpp20(std::vector<std::string>& arguments) {
     if (argument.starts_with("-std=") || argument.starts_with("--std=")) standard = argument;
   }
   const std::size_t year = standard.find("++1");
-  if (year != std::string::npos) arguments.push_back(standard.substr(0, year) + "++20");
+  if (year == std::string::npos) return;
+  arguments.push_back(standard.substr(0, year) + "++20");
+  // The source may use what C++20 has changed or removed.
+  arguments.insert(arguments.begin(), {"-fno-char8_t", "-Wno-deprecated"});
+  for (const std::string part :
+       {"BINDER_TYPEDEFS", "NEGATORS", "RAW_STORAGE_ITERATOR", "SHARED_PTR_UNIQUE",
+        "TEMPORARY_BUFFER", "TYPE_TRAITS", "UNCAUGHT_EXCEPTION"}) {
+    arguments.insert(arguments.begin(), "-D_LIBCPP_ENABLE_CXX20_REMOVED_" + part);
+  }
 }
 
 // They come first, so that an explicit -Werror=NAME still holds.

@@ -12,7 +12,7 @@ namespace backtab {
 
 enum class Probing { kNo, kPerhaps, kYes };
 
-// Whether the command asks about the option at `index`. It may read the source and config.log.
+// Whether the command asks about the option at `index`. It may read the build's files.
 Probing ProbesOption(const std::vector<std::string>& arguments, std::size_t index);
 
 // Whether it may ask about any option for warnings or code generation.

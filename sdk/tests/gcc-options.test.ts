@@ -28,6 +28,7 @@ function project(t: TestContext, files: Record<string, string>) {
     BACKTAB_PREFIX: join(cwd, 'prefix'),
     MAKEFLAGS: undefined,
     CFLAGS: '-m64 -msse4.2',
+    LDFLAGS: '-mcx16',
   };
   return async (...args: string[]) =>
     (await runOk(join(root, 'backtab'), args, { cwd, env })).stdout;
@@ -41,7 +42,9 @@ test('a program builds with the options of distributions', async (t) => {
 
 test('-fconcepts and -fcoroutines extend C++17', async () => {
   const sources = {
-    '-fconcepts': 'template <class T> concept Any = true;',
+    '-fconcepts': `#include <type_traits>
+      template <class T> concept Any = true;
+      std::result_of_t<const char* (*())()> text = u8"text";`,
     '-fcoroutines': `#include <coroutine>
       struct Task {
         using promise_type = Task;
@@ -57,6 +60,12 @@ test('-fconcepts and -fcoroutines extend C++17', async () => {
     });
 });
 
+test('-fcoroutines does not break C or C++11', async () => {
+  const check = ['-fcoroutines', '-fsyntax-only', '-'];
+  await runOk(drivers.cc, ['-xc', ...check], { stdin: 'void co_yield(void);' });
+  await runOk(drivers.cxx, ['-std=c++11', '-xc++', ...check], { stdin: '#include <coroutine>' });
+});
+
 test("a makefile's probe of an option fails", async () => {
   for (const option of ['-mavx2', '-march=haswell', '-Wlogical-op']) {
     const args = ['-Werror', option, '-c', '-xc', '/dev/null', '-o', '/dev/null'];
@@ -64,7 +73,7 @@ test("a makefile's probe of an option fails", async () => {
   }
 });
 
-const probed = ['-mavx2', '-msse4.2', '-march=x86-64-v3', '-Wlogical-op', '-Wall'];
+const probed = ['-mavx2', '-msse4.2', '-march=x86-64-v3', '-Wlogical-op', '-Wall', '-O3'];
 const answers = (output: string): string =>
   output.match(/(?<=has )(-\S+|stdio)$/gm)?.join(' ') ?? '';
 
@@ -86,6 +95,12 @@ foreach(option ${probed.join(' ')})
     message(STATUS "has \${option}")
   endif()
 endforeach()
+set(CMAKE_REQUIRED_FLAGS -maes)
+check_c_source_compiles("int main(void) { return 1 - 1; }" HAVE_AES)
+find_library(tbb tbb)
+if(HAVE_AES OR tbb)
+  message(STATUS "has -maes,-ltbb")
+endif()
 check_include_file(stdio.h header)
 if(header)
   message(STATUS "has stdio")
@@ -93,7 +108,7 @@ endif()
 add_executable(main main.c)
 `,
     });
-    assert.equal(answers(await backtab('cmake', '-S', '.', '-B', 'build')), '-Wall stdio');
+    assert.equal(answers(await backtab('cmake', '-S', '.', '-B', 'build')), '-Wall -O3 stdio');
     await backtab('cmake', '--build', 'build');
   },
 );
@@ -105,12 +120,15 @@ cc = meson.get_compiler('c')
 foreach option : cc.get_supported_arguments('${probed.join("', '")}')
   message('has', option)
 endforeach
+assert(not cc.has_multi_arguments('-mavx2', '-ffast-math'))
+assert(not cc.find_library('tbb', required: false).found())
+assert(cc.has_link_argument('-Wl,--gc-sections'))
 if cc.check_header('stdio.h')
   message('has stdio')
 endif
 `,
   });
-  assert.equal(answers(await backtab('meson', 'setup', 'build')), '-Wall stdio');
+  assert.equal(answers(await backtab('meson', 'setup', 'build')), '-Wall -O3 stdio');
 });
 
 test("Autoconf's checks find no option for x86", longOnly, async (t) => {
@@ -122,10 +140,15 @@ for option in ${probed.join(' ')}; do
   CFLAGS="$given -Werror $option"
   AC_COMPILE_IFELSE([AC_LANG_PROGRAM], [echo "has $option"])
 done
-CFLAGS=$given
-AC_COMPILE_IFELSE([AC_LANG_PROGRAM([#include <stdio.h>])], [echo has stdio])
+CFLAGS="$given -mavx2 -m64 -O1"
+AC_MSG_CHECKING([for AVX2])
+AC_COMPILE_IFELSE([AC_LANG_PROGRAM([#include <time.h>])], [echo has -mavx2])
+AC_MSG_CHECKING([for -O1])
+AC_COMPILE_IFELSE([AC_LANG_PROGRAM], [echo has -O1])
+AC_CHECK_LIB([tbb], [main], [echo has -ltbb])
+AC_CHECK_HEADER([stdio.h], [echo has stdio], [], [/* alone */])
 `,
   });
   await backtab('env', 'autoconf');
-  assert.equal(answers(await backtab('configure')), '-Wall stdio');
+  assert.equal(answers(await backtab('configure')), '-Wall -O3 -O1 stdio');
 });
