@@ -12,7 +12,14 @@ const filesPerKind = roundsSetting(1, 17);
 const functionsPerFile = isLong() ? 20 : 4;
 const levels = ['-O0', '-O2', '-O2 -flto'];
 /** Each file of a long run is also built in one of these ways. */
-const others = ['-fsanitize=address', '-O1', '-Oz', '-O3 -g', '-O2 -flto=thin', '-O1 -fsanitize=address'];
+const others = [
+  '-fsanitize=address',
+  '-O1',
+  '-Oz',
+  '-O3 -g',
+  '-O2 -flto=thin',
+  '-O1 -fsanitize=address',
+];
 
 const support = join(programs, 'control_flow');
 const common = ['-std=c++20', '-w', `-I${support}`];

@@ -66,7 +66,8 @@ function definition(kind: Kind, seed: number): string {
     loop,
     loop,
     (place: Place): string => `if (Chance()) { ${block(place)} } else ${work(place)}`,
-    (place: Place): string => `switch (a % 3) { case 0: ${work(place)} case 1: { ${block(place)} } }`,
+    (place: Place): string =>
+      `switch (a % 3) { case 0: ${work(place)} case 1: { ${block(place)} } }`,
   ];
   function block(outer: Place): string {
     const place = { ...outer, depth: outer.depth + 1 };
