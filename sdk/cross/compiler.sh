@@ -97,6 +97,13 @@ remedy_ulong() {
   [[ $messages != *BACKTAB_NO_ULONG* ]] || add_options -DBACKTAB_NO_ULONG
 }
 
+# POCO refuses a processor that it does not list, and glog 0.6 a Linux without ELF.
+remedy_unknown_platform() {
+  [[ $messages != *'Poco/Platform.h'*'Unknown Hardware Architecture'* ]] ||
+    add_options -DPOCO_ARCH=0 -DPOCO_ARCH_LITTLE_ENDIAN=1
+  [[ $messages != *'HAVE_SYMBOLIZE was wrongly set'* ]] || add_options -D__ELF__
+}
+
 # On Linux, a shared library that is written in C++ brings the C++ library into a C program.
 remedy_cxx_library() {
   local missing='undefined symbol: (operator (new|delete)|std::|__cxa_|(vtable|typeinfo) for (std|__cxxabiv1)::)'
@@ -137,6 +144,7 @@ while [ "$count" != ${#command[@]} ]; do
   [ "$status" != 0 ] || continue
   remedy_glibc_macros
   remedy_ulong
+  remedy_unknown_platform
   remedy_cxx_library
   [ "$strict" = no ] || remedy_warnings
 done

@@ -32,9 +32,7 @@ void closefrom(int);
 #define __IS_CLONE_SYSCALL(number) ((number) == 220 || (number) == 435)
 long syscall(long __number, ...) __asm__("__clone_syscall")
     __attribute__((__overloadable__, __enable_if__(__IS_CLONE_SYSCALL(__number), "")));
-#ifdef __cplusplus
 #include <bits/syscall_overload.h>
-#endif
 #endif
 
 #ifdef _GNU_SOURCE

@@ -1,5 +1,6 @@
 /* syscall() for C++, which tells misc/syscall_with_longs.c what its arguments point to. For C, the
    compiler driver does that (sdk/driver/syscall_types.h). */
+#ifdef __cplusplus
 extern "C" {
 long __variadic_syscall(long, ...) __asm__("syscall");
 long __syscall_with_longs(unsigned, long, ...);
@@ -39,3 +40,4 @@ __attribute__((__always_inline__)) inline long syscall(
                                       __e.__value, __f.__value);
 }
 }
+#endif
