@@ -159,6 +159,11 @@ export const packageParts: Part[] = [
     ...{ releaseOnly, needs, setup: ['gallery'], package: 'backtab' },
     ports: globSync('tests/go/debian/*/recipe.sh').map(dirname).sort(),
   }),
+  node('libraries', 'tests/libraries/*', {
+    ...{ releaseOnly, needs, setup: ['gallery', 'grpc'], package: 'backtab' },
+    ...{ cores: 2, seconds: 700 },
+    ports: ['libuv', 'openssl', 'zlib'],
+  }),
   ...probes,
   ...upstreamParts,
   guide,
