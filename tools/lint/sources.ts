@@ -28,7 +28,7 @@ const CLANG_TIDY = `${toolchain}/llvm/bin/clang-tidy`;
 type Job = () => Promise<boolean>;
 
 /** Folders whose C and C++ files may need the headers of something that was not built here. */
-const USES_PORTS = /^(ports|sdk\/compiler-rt|tests\/package\/minimal)\//;
+const USES_PORTS = /^(ports|sdk\/compiler-rt|tests\/libraries|tests\/package\/minimal)\//;
 
 function targetFlags(): string[] {
   const lines = readFileSync('sdk/setup/target.flags', 'utf8').split('\n');
@@ -96,6 +96,9 @@ function compilerFlags(file: string): string[] {
     const context = file.includes('/__additions/') ? ['-include', 'bits/stdc++.h'] : [];
     return [...targetFlags(), '-xc++', '-std=c++20', ...library, ...context];
   }
+  // A part of <unistd.h>, which defines the macro.
+  if (file.endsWith('/bits/syscall_overload.h'))
+    return [...targetFlags(), '-xc++', '-D__IS_CLONE_SYSCALL=!'];
   if (file.startsWith('sdk/tests/libc/')) return targetFlags();
   if (file === 'sdk/tests/programs/wasi_libc.c') {
     return [...targetFlags(), '-D_GNU_SOURCE', `-isystem${toolchain}/runtime/include`];
