@@ -97,6 +97,16 @@ remedy_ulong() {
   [[ $messages != *BACKTAB_NO_ULONG* ]] || add_options -DBACKTAB_NO_ULONG
 }
 
+is_check() {
+  [[ -n ${BACKTAB_PROBES-} || "$PWD ${command[*]}" =~ conftest|CMakeTmp|CMakeScratch|meson-private|/dev/null ]]
+}
+
+# With glibc, C++ always has the strerror_r that returns a string. A build's check must learn the truth.
+remedy_strerror_r() {
+  [[ $messages =~ strerror_r|STRERROR_R && $messages == *"'int'"* ]] || return 0
+  is_check || add_options -DBACKTAB_GNU_STRERROR_R
+}
+
 # POCO refuses a processor that it does not list, and glog 0.6 a Linux without ELF.
 remedy_unknown_platform() {
   [[ $messages != *'Poco/Platform.h'*'Unknown Hardware Architecture'* ]] ||
@@ -114,8 +124,7 @@ remedy_cxx_library() {
 # errors: all of them in a build's checks, those that checks rely on, and signs of code that needs 64 bits.
 remedy_warnings() {
   local named='\[-Werror,-W([[:alnum:]+#-]+)\]' rest=$messages name
-  [[ -z ${BACKTAB_PROBES-} && ! "$PWD ${command[*]}" =~ conftest|CMakeTmp|CMakeScratch|meson-private|/dev/null ]] ||
-    return 0
+  ! is_check || return 0
   while [[ $rest =~ $named ]]; do
     name=${BASH_REMATCH[1]} rest=${rest#*"${BASH_REMATCH[0]}"}
     case $name in
@@ -144,6 +153,7 @@ while [ "$count" != ${#command[@]} ]; do
   [ "$status" != 0 ] || continue
   remedy_glibc_macros
   remedy_ulong
+  remedy_strerror_r
   remedy_unknown_platform
   remedy_cxx_library
   [ "$strict" = no ] || remedy_warnings

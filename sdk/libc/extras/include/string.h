@@ -20,6 +20,15 @@ const char *strerrorname_np(int);
 char *basename(const char *) __asm__("__gnu_basename");
 #endif
 
+/* glibc's returns the message, where POSIX's returns a status. */
+#ifdef BACKTAB_GNU_STRERROR_R
+static __inline char *__gnu_strerror_r(int __number, char *__buffer, size_t __size) {
+  strerror_r(__number, __buffer, __size);
+  return strerror(__number);
+}
+#define strerror_r __gnu_strerror_r
+#endif
+
 #ifndef strndupa
 #define strndupa(text, limit)                                  \
   (__extension__({                                             \
