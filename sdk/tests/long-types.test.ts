@@ -24,6 +24,13 @@ for (const options of variants(2, [
   });
 }
 
+test('syscall() takes a pointer to a member, like any variadic function', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const text = '#include <unistd.h>\nstruct S { int m; };\nlong r = syscall(172, &S::m);';
+  writeFileSync(join(cwd, 'member.cc'), `#include <sys/syscall.h>\n${text}`);
+  await runOk(drivers.cxx, ['-fsyntax-only', 'member.cc'], { cwd });
+});
+
 test("the wrappers accept a program's own ulong, and the compiler names the option", async (t) => {
   const cwd = temporaryDirectory(t);
   writeFileSync(

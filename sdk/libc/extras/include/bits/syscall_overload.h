@@ -8,8 +8,11 @@ long __syscall_with_longs(unsigned, long, ...);
 
 extern "C++" {
 struct __syscall_word {
-  /* Calls with a wider argument stay variadic. */
-  template <class _Type, class = char[sizeof(_Type) <= sizeof(long) && __is_scalar(_Type) ? 1 : -1]>
+  /* Calls with a wider argument, or a pointer to a member, stay variadic. */
+  template <class _Type, class = char[sizeof(_Type) <= sizeof(long) && __is_scalar(_Type) &&
+                                              !__is_member_pointer(_Type)
+                                          ? 1
+                                          : -1]>
   __attribute__((__always_inline__)) __syscall_word(_Type __argument)
       : __value((long)__argument), __longs(0) {}
 
