@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# build-musl.sh SYSROOT
+# build-musl.sh SYSROOT headers|library
 #
 # musl for wasm32, from its unedited source in SYSROOT/src/musl and Linux's headers in
-# SYSROOT/src/linux. It makes SYSROOT/include, SYSROOT/src/arch for the library's own use, and
-# SYSROOT/src/musl.a, which setup/runtime.mk completes to libc.a. WASM_CC and WASM_AR name the tools.
+# SYSROOT/src/linux. The first step makes SYSROOT/include, and SYSROOT/src/arch for the library's own
+# use. The second makes SYSROOT/src/musl.a, which setup/runtime.mk completes to libc.a. WASM_CC and
+# WASM_AR name the tools.
 #
 # wasm32 takes its system call numbers and structures from riscv32, Linux's newest 32-bit port. What
 # differs is in libc/arch.
@@ -61,7 +62,7 @@ make_headers() {
 }
 
 make_library() {
-  local flags sources count line group source
+  local flags sources count line group source name
   mapfile -t flags < <(grep -hv '^#' "$sdk/setup/target.flags")
   flags+=(-std=c99 -O2 -fno-vectorize -fno-slp-vectorize -w -ffreestanding -fno-strict-aliasing
     -nostdinc -D_XOPEN_SOURCE=700 -Isrc/arch "-I$musl"/{arch/generic,src/include,src/internal} -Iinclude)
@@ -84,13 +85,12 @@ make_library() {
   mv $musl/src/linux/{,linux_}clone.o
   "$WASM_AR" rcS src/musl.a $musl/src/*/*.o
   rm $musl/src/*/*.o
+  # Builds name these, and all their functions are in libc.a.
+  mkdir -p lib
+  for name in crypt dl m pthread resolv rt util xnet anl setjmp c-printscan-{long-double,no-floating-point} \
+    wasi-emulated-{getpid,mman,process-clocks,signal}; do
+    echo '!<arch>' >"lib/lib$name.a"
+  done
 }
 
-make_headers
-make_library
-# Builds name these, and all their functions are in libc.a.
-mkdir lib
-for name in crypt dl m pthread resolv rt util xnet anl setjmp c-printscan-{long-double,no-floating-point} \
-  wasi-emulated-{getpid,mman,process-clocks,signal}; do
-  echo '!<arch>' >"lib/lib$name.a"
-done
+"make_$2"

@@ -3,7 +3,8 @@
 #
 # Installs what the project builds and runs with, and skips what is already installed.
 #   toolchain     (default) the C and C++ toolchain in .toolchain/, and the npm packages that it needs
-#   demo          the same and a browser, which is all that the demo needs
+#   demo          the same and a browser, but without the sanitizers' libraries
+#   sanitizers    those libraries, which the first link with -fsanitize also adds
 #   npm           all packages of package-lock.json
 #   browsers      Chromium and Firefox
 #

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { temporaryDirectory } from '../../sdk/tests/support.ts';
 import { root, toolchain } from '../checkout.ts';
 import { digestOfCode } from '../source-code.ts';
-import { compilerKey } from '../toolchain/runtime.ts';
+import { compilerKey } from '../toolchain/native-driver.ts';
 import { libraryKey } from './keys.ts';
 
 test("the ports' key follows the code of the driver, the scripts and the headers, but no comment", (t) => {

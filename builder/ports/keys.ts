@@ -56,7 +56,9 @@ export function libraryKey(root: string, toolchain: string): string {
 /** What only linking depends on: the code of the C library and the kernel, and the linker. */
 export function linkerKey(toolchain: string): string {
   return digest(
-    digestOfPath(join(toolchain, 'runtime'), /^include\//),
+    // The sanitizers' libraries may be added later. The stamp covers their sources.
+    digestOfPath(join(toolchain, 'runtime'), /^include\/|^compiler-rt\/lib(a|ub)san\.a/),
+    contentOf(join(toolchain, 'stamps/compiler-rt')),
     contentOf(join(toolchain, 'bin/backtab-cc')),
     contentOf(configured(toolchain, 'builtins')),
     digestOfPath(dirname(configured(toolchain, 'componentize')), /\.m?ts$/),

@@ -4,9 +4,11 @@ import { dirname, join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
 import { thisPlatform } from '../platform.ts';
+import { together } from '../together.ts';
 import { configuration, driverNames, link, linkTools } from './configuration.ts';
 import { findLlvm, llvmVariable, oldestLlvm, type Llvm } from './llvm.ts';
-import { installRuntime, nativeCompiler } from './runtime.ts';
+import { installDriver, nativeCompiler } from './native-driver.ts';
+import { installCompilerRt, installRuntime, installSanitizers } from './runtime.ts';
 import type { Component } from './setup.ts';
 import { textOf, type Steps } from './steps.ts';
 import * as sysroot from './sysroot.ts';
@@ -43,8 +45,36 @@ export async function debianLlvm(steps: Steps): Promise<number> {
   );
 }
 
+/** The choices of a checkout. */
+export interface SourceOptions {
+  /** The packages that sdk/link imports, which are awaited only when the build needs them. */
+  readonly npm?: Component;
+  /** Leaves the sanitizers' libraries to the component {@link sanitizers}. */
+  readonly defersSanitizers?: boolean;
+}
+
+/** Completes a toolchain with the LLVM that it was set up with. The driver asks for this at a link. */
+export const sanitizers: Component = {
+  async install(steps) {
+    const clang = /^clang=(.*)/m.exec(textOf(steps.path('driver.conf')))?.[1];
+    if (clang === undefined)
+      throw new ToolError('the toolchain is not set up; run ./backtab setup');
+    const platform = thisPlatform();
+    await installSanitizers(steps, findLlvm(platform, [dirname(clang), ...platform.searchPath]));
+  },
+};
+
 /** @param linkSteps the directory of sdk/link, or of its bundle */
-export function toolchainFromSource(linkSteps: string): Component {
+export function toolchainFromSource(linkSteps: string, options: SourceOptions = {}): Component {
+  async function installLibraries(steps: Steps, llvm: Llvm, key: string): Promise<void> {
+    await sysroot.installSysroot(steps, llvm, key);
+    await options.npm?.install?.(steps);
+    const compilerRt = async (): Promise<void> => {
+      await installCompilerRt(steps, llvm);
+      if (!options.defersSanitizers) await installSanitizers(steps, llvm);
+    };
+    await together([installRuntime(steps, llvm, linkSteps), compilerRt()]);
+  }
   let found: Llvm | undefined;
   return {
     async needs(steps) {
@@ -65,8 +95,9 @@ export function toolchainFromSource(linkSteps: string): Component {
       const llvm = found ?? chooseLlvm(steps);
       const home = dirname(dirname(fs.realpathSync(llvm.tools.clang)));
       if (!isWasiSdk && earlierLlvm(steps)[0] !== home) link(home, steps.path('llvm'));
-      await sysroot.installSysroot(steps, llvm);
-      await installRuntime(steps, llvm, linkSteps);
+      // The downloads come first, so that their failure is not kept waiting by a build.
+      const key = await sysroot.prepareSysroot(steps, llvm);
+      await together([installLibraries(steps, llvm, key), installDriver(steps, llvm)]);
       const flags = textOf(join(steps.root, 'sdk/setup/target.flags')).match(/^[^#\n].*/gm) ?? [];
       const builtins = await sysroot.findBuiltins(steps, llvm);
       const text = configuration(llvm, steps.path(), builtins, linkSteps, flags.join(' '));

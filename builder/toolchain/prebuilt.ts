@@ -24,7 +24,9 @@ const copied = ['sysroot', 'runtime', 'builtins', 'driver', 'licenses', 'version
 const replaced = [
   stampFile,
   ...driverNames.map((name) => `bin/${name}`),
-  ...['compiler', 'compiler-rt', 'driver', 'runtime', 'sysroot'].map((name) => `stamps/${name}`),
+  ...['compiler', 'compiler-rt', 'driver', 'runtime', 'sanitizer', 'sysroot'].map(
+    (name) => `stamps/${name}`,
+  ),
   ...['driver.conf', 'components', 'objects', 'package', wasmLlvmDirectory],
   ...copied,
 ];

@@ -2,15 +2,24 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ToolError } from '../errors.ts';
+import { together } from '../together.ts';
 import { withLock } from './lock.ts';
 import { Steps } from './steps.ts';
-import { absent, canInstall, hasCommand, installPackages } from './system-packages.ts';
+import {
+  absent,
+  canInstall,
+  hasCommand,
+  installPackages,
+  updatePackageLists,
+} from './system-packages.ts';
 
 /** Something that set-up installs. Both functions return quickly when it is installed. */
 export interface Component {
   /** Returns the Debian packages to install. It may start downloads, with {@link Steps.once}. */
   readonly needs?: (steps: Steps) => readonly string[] | Promise<readonly string[]>;
-  /** Runs when the packages of all components are installed. */
+  /** Whether no `install` uses its packages, so that they can be installed meanwhile. */
+  readonly isBackground?: boolean;
+  /** Runs when the packages of the components are installed. */
   readonly install?: (steps: Steps) => Promise<void>;
 }
 
@@ -26,10 +35,13 @@ function browsers(packages: string): string[] {
 export function commonComponents(npm: Component, toolchain: Component): Record<string, Component> {
   const chromium = 'chromium=/usr/bin/chromium';
   return {
-    npm,
     toolchain,
-    demo: { needs: () => browsers(chromium) },
-    browsers: { needs: () => browsers(`${chromium} firefox-esr=/usr/bin/firefox-esr`) },
+    npm,
+    demo: { needs: () => browsers(chromium), isBackground: true },
+    browsers: {
+      needs: () => browsers(`${chromium} firefox-esr=/usr/bin/firefox-esr`),
+      isBackground: true,
+    },
   };
 }
 
@@ -55,10 +67,19 @@ export async function setUp(
   await withLock(join(toolchain, 'setup.pid'), async () => {
     const steps = new Steps(root, toolchain);
     try {
-      const packages: string[] = [];
-      for (const [, { needs }] of chosen) packages.push(...((await needs?.(steps)) ?? []));
-      await installPackages(steps, [...new Set(packages)]);
-      for (const [, { install }] of chosen) await install?.(steps);
+      const [first, later] = [new Set<string>(), new Set<string>()];
+      for (const [, { needs, isBackground }] of chosen) {
+        // A user who cannot install packages is told of all in one message.
+        const packages = isBackground && canInstall() ? later : first;
+        for (const name of (await needs?.(steps)) ?? []) packages.add(name);
+      }
+      // The downloads read the lists, which must not change meanwhile.
+      if (later.size > 0) await steps.once(updatePackageLists);
+      await installPackages(steps, [...first]);
+      const installAll = async (): Promise<void> => {
+        for (const [, { install }] of chosen) await install?.(steps);
+      };
+      await together([installAll(), installPackages(steps, [...later])]);
     } finally {
       await steps.finish();
     }

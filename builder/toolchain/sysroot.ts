@@ -7,6 +7,7 @@ import { outputOf } from '../executables.ts';
 import { filesBelow } from '../ports/files.ts';
 import { digestOfCode } from '../source-code.ts';
 import { openStore } from '../store.ts';
+import { together } from '../together.ts';
 import { downloadAll, testedFiles } from './debian.ts';
 import type { Llvm } from './llvm.ts';
 import { applyPatches } from './patches.ts';
@@ -81,7 +82,6 @@ export async function downloadLlvm(steps: Steps, major: number, patterns: string
 
 /** Builds emscripten's copy of libc++, or else LLVM's own, which is thirty times the download. */
 async function buildLibcxx(steps: Steps, llvm: Llvm, emscripten: string): Promise<string> {
-  say('building libc++ with exceptions (half a minute)');
   const [script, env] = [join(steps.root, 'sdk/build-libcxx.sh'), environment(llvm)];
   const directories = [steps.scratch('sysroot'), steps.scratch('tzdata/usr/share/zoneinfo')];
   const build = (sources: string): Promise<void> =>
@@ -132,37 +132,45 @@ async function buildSysroot(steps: Steps, llvm: Llvm, directory: string): Promis
   const emscripten = steps.scratch('emscripten/usr/share/emscripten/system/lib');
   fs.cpSync(join(emscripten, 'dlmalloc.c'), join(sysroot, 'src/dlmalloc/dlmalloc.c'));
   fs.renameSync(steps.scratch('linux-libc-dev'), join(sysroot, 'src/linux'));
-  say('building musl (a quarter of a minute)');
+  say('building musl and libc++ (about a minute)');
   const script = join(steps.root, 'sdk/build-musl.sh');
-  await steps.run('musl could not be built', [script, sysroot], { env: environment(llvm) });
+  const buildMusl = (step: string): Promise<void> =>
+    steps.run('musl could not be built', [script, sysroot, step], { env: environment(llvm) });
+  await buildMusl('headers');
   await takeWasiBindings(steps, llvm);
+  const libcxx = buildLibcxx(steps, llvm, emscripten);
+  await together<unknown>([buildMusl('library'), libcxx]);
   const versions = `clang: ${versionOf(llvm.tools.clang)}
 ${sources}
-libc++: ${await buildLibcxx(steps, llvm, emscripten)}, built with exceptions
+libc++: ${await libcxx}, built with exceptions
 `;
   fs.cpSync(sysroot, join(directory, 'sysroot'), { recursive: true, verbatimSymlinks: true });
   fs.writeFileSync(join(directory, 'versions'), versions);
 }
 
-/** Brings the toolchain's `sysroot` and `versions` up to date, through the store. */
-export async function installSysroot(steps: Steps, llvm: Llvm): Promise<void> {
-  const stamp = steps.path('stamps/sysroot');
-  const installed = fs.existsSync(steps.path('sysroot/src/musl.a')) ? textOf(stamp) : '';
+const installedKey = (steps: Steps): string =>
+  fs.existsSync(steps.path('sysroot/src/musl.a')) ? textOf(steps.path('stamps/sysroot')) : '';
+
+/** Resolves to the sysroot's key in the store, after downloading its sources if it has to be built. */
+export async function prepareSysroot(steps: Steps, llvm: Llvm): Promise<string> {
+  const installed = installedKey(steps);
   const locked = sysrootSources.flatMap((each) => Object.values(testedFiles(each) ?? {}));
-  let key = keyOf(steps, llvm, locked);
-  if (key !== installed && openStore().find('sysroots', key) === undefined) {
-    await steps.once(requirePackageLists);
-    if (installed === '') say('downloading the sources of musl and libc++ from Debian (22 MB)');
-    const files = [];
-    for (const each of sysrootSources) files.push(...(await downloadAll(each)));
-    // It differs if the mirror has dropped a file of the lock.
-    key = keyOf(
-      steps,
-      llvm,
-      files.map(({ sha256 }) => sha256),
-    );
-  }
-  if (key === installed) return;
+  const key = keyOf(steps, llvm, locked);
+  if (key === installed || openStore().find('sysroots', key) !== undefined) return key;
+  await steps.once(requirePackageLists);
+  if (installed === '') say('downloading the sources of musl and libc++ from Debian (22 MB)');
+  const files = (await together(sysrootSources.map(downloadAll))).flat();
+  // It differs if the mirror has dropped a file of the lock.
+  return keyOf(
+    steps,
+    llvm,
+    files.map(({ sha256 }) => sha256),
+  );
+}
+
+/** Brings the toolchain's `sysroot` and `versions` up to date, through the store. */
+export async function installSysroot(steps: Steps, llvm: Llvm, key: string): Promise<void> {
+  if (key === installedKey(steps)) return;
   const entry = await openStore().entry('sysroots', key, (draft) =>
     buildSysroot(steps, llvm, draft),
   );
@@ -173,7 +181,7 @@ export async function installSysroot(steps: Steps, llvm: Llvm): Promise<void> {
     ['cp', '-Rp', 'sysroot', 'versions', steps.path()],
     { cwd: entry },
   );
-  fs.writeFileSync(stamp, key);
+  fs.writeFileSync(steps.path('stamps/sysroot'), key);
 }
 
 /** The path of compiler-rt's library for wasm32. conda-forge's clang has none, and gets Debian's. */

@@ -1,8 +1,8 @@
 # Builds the libraries that only some options link, such as the sanitizers. Set-up runs it
 # like ../setup/runtime.mk, with LLVM's sources in compiler-rt/. The library.mk of each folder adds
-# its files to the target `compiler-rt`.
+# its files to a target: `compiler-rt` is part of every toolchain, and `sanitizer` may come later.
 
-.PHONY: compiler-rt
+.PHONY: compiler-rt sanitizer
 .SUFFIXES:
 .DELETE_ON_ERROR:
 MAKEFLAGS += --no-builtin-rules

@@ -102,7 +102,7 @@ class Driver {
         return Compile(command);
       case Action::kPartialLink:
       case Action::kLink:
-        return Link(command);
+        return ProvideSanitizers(command.sanitizers, configuration_) ? Link(command) : 1;
     }
     return Fail("unreachable");
   }

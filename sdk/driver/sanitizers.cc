@@ -4,6 +4,7 @@
 #include <set>
 
 #include "ir_text.h"
+#include "system.h"
 
 namespace backtab {
 namespace {
@@ -41,6 +42,16 @@ Sanitizers FindSanitizers(const std::vector<std::string>& arguments) {
       result.refusal = "-fsanitize=" + std::string(name) + " is not supported; " + remedy;
   }
   return result;
+}
+
+bool ProvideSanitizers(const Sanitizers& sanitizers, const Configuration& configuration) {
+  if (!sanitizers.address && !sanitizers.others) return true;
+  // It is the last to be installed.
+  if (IsFile(configuration.runtime + "/compiler-rt/libubsan.a")) return true;
+  const auto parent = [](const std::string& path) { return path.substr(0, path.rfind('/')); };
+  const std::string setup = parent(parent(configuration.componentize)) + "/setup.sh";
+  return !IsFile(setup) || Run({"env", "BACKTAB_TOOLCHAIN=" + parent(configuration.runtime), "bash",
+                                setup, "sanitizers"}) == 0;
 }
 
 std::string WithoutRedzonesInSections(std::string_view module) {

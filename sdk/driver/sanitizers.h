@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "configuration.h"
+
 namespace backtab {
 
 struct Sanitizers {
@@ -19,6 +21,10 @@ struct Sanitizers {
 
 // Reads -fsanitize and -fno-sanitize among clang's arguments.
 Sanitizers FindSanitizers(const std::vector<std::string>& arguments);
+
+// Has a checkout's set-up build their libraries, if it has left those out, as it does for the demo.
+// Returns false if set-up has failed and said why.
+bool ProvideSanitizers(const Sanitizers& sanitizers, const Configuration& configuration);
 
 // Takes a module of LLVM's IR, and exempts the variables in named sections from AddressSanitizer.
 // Programs read such a section as an array, and LLVM knows that only of ELF.

@@ -1,11 +1,10 @@
-# Builds the compiler driver, and what programs are linked with, into out/ for the store. Set-up
-# runs it in the toolchain's objects/, where the links `sdk` and `sysroot` stand for those
-# directories. No path is absolute, so spaces do no harm and nothing depends on the checkout's place.
+# Builds what programs are linked with, into out/ for the store. Set-up runs it in the toolchain's
+# objects/, where the links `sdk` and `sysroot` stand for those directories. No path is absolute, so
+# spaces do no harm and nothing depends on the checkout's place.
 #
-# Variables: WASM_CC and so on name LLVM's tools, CXX_FOR_BUILD this machine's compiler, and LINK the
-# directory of sdk/link.
+# Variables: WASM_CC and so on name LLVM's tools, and LINK the directory of sdk/link.
 
-.PHONY: driver runtime first
+.PHONY: runtime first
 .SUFFIXES:
 .DELETE_ON_ERROR:
 MAKEFLAGS += --no-builtin-rules
@@ -51,27 +50,14 @@ ifneq ($$(strip $$(file <$1.list)),$2.)
 $$(file >$1.list,$2.)
 endif
 endef
-# The driver is built at the same time, by another make.
-ifneq ($(MAKECMDGOALS),driver)
 $(eval $(call remember,libc,$(libc_sources)))
 $(eval $(call remember,kernel,$(kernel_sources)))
 $(eval $(call remember,headers,$(headers)))
-endif
 $(shell mkdir -p libc kernel $(out)/gate $(out)/shared)
 
 runtime: headers.copied $(addprefix $(out)/,libc.a libkernel.a libmissing.a libwasi.a \
     gate/libkernel.a shared/libkernel.a libprocesses.a libsimulation.a processes_type.o \
     crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc)
-
-# ---- The compiler driver ----
-# As one file, since most of the time goes into the standard headers.
-driver_sources := $(filter-out %_test.cc,$(sort $(wildcard sdk/driver/*.cc sdk/rewrite/*.cc)))
-driver: out/bin/backtab-c++
-out/bin/backtab-c++: $(driver_sources) $(wildcard sdk/driver/*.h sdk/rewrite/*.h sdk/kernel/gate/*.h) $(rules)
-	printf '#include "%s"\n' $(driver_sources) >driver.cc
-	"$(CXX_FOR_BUILD)" -std=c++20 -O1 -Wall -Wextra -fno-exceptions -fno-rtti driver.cc -o driver.new
-	mkdir -p $(@D)
-	mv driver.new $@
 
 # ---- The first build ----
 # compile_together SOURCES OPTIONS: compiles in few processes, in half the time. That yields no lists
@@ -206,6 +192,4 @@ $(out)/libwasi.a: $(rules)
 	rm -f $@
 	$(ar) rcs $@ sysroot/src/wasi/*.o
 
-ifneq ($(MAKECMDGOALS),driver)
 -include $(libc_objects:.o=.d) $(kernel_objects:.o=.d)
-endif

@@ -1,7 +1,7 @@
 # libasan.a and libubsan.a: the portable parts of LLVM's sanitizers, and this folder as their
 # platform (docs/internals/sanitizers.md).
 
-compiler-rt: $(out)/libasan.a $(out)/libubsan.a
+sanitizer: out/sanitizer/libasan.a out/sanitizer/libubsan.a
 
 sanitizers := sdk/compiler-rt/sanitizers
 sanitizer_flags := $(target) -Wno-unused-command-line-argument -std=c++20 -nostdinc++ -fno-builtin \
@@ -44,9 +44,9 @@ sanitizers/%.o: $(sanitizers)/%.cc $(sanitizer_inputs)
 	$(clang) $(sanitizer_flags) -O2 -Wall -Wextra -Werror -c $< -o $@
 
 sanitizer_objects = $(patsubst %,sanitizers/%.o,$1 llvm-common llvm-ubsan platform reports stack_traces)
-$(out)/libubsan.a: $(call sanitizer_objects,llvm-standalone llvm-minimal)
-$(out)/libasan.a: $(call sanitizer_objects,llvm-asan llvm-depot llvm-flags llvm-lsan library_calls shadow stacks)
-$(out)/libasan.a $(out)/libubsan.a:
-	mkdir -p $(out)
+out/sanitizer/libubsan.a: $(call sanitizer_objects,llvm-standalone llvm-minimal)
+out/sanitizer/libasan.a: $(call sanitizer_objects,llvm-asan llvm-depot llvm-flags llvm-lsan library_calls shadow stacks)
+out/sanitizer/libasan.a out/sanitizer/libubsan.a:
+	mkdir -p out/sanitizer
 	rm -f $@
 	$(ar) rcs $@ $^
