@@ -1,9 +1,10 @@
 # make          set up and build everything
-# make first    build and run the README's first example
 # make demo     build and show the main job (HEADLESS=1: without a display)
+# make first    build the package of PostgreSQL, and run the README's example of it
 # make site     put the demo and the docs into build/site as static files, for any web server
-# make test     set up, build, run the tests for every change; SUITE=unit: one tier of tests/tiers.ts, a folder or a file;
-#               LONG=1: with all that takes long
+# make test     set up, build, test each capability; SUITE=unit: one tier of tests/tiers.ts, a folder or a file;
+#               LONG=1: with those of test-more, and all that takes long
+# make test-more  lint, and then the other tests for every change
 # make check    the developer's loop: lint of what has changed, unit tests, one path through Chromium
 # make lint     formatting and static checks; CHANGED=1: of C, C++ and shell only what differs from upstream
 # make format   apply the formatting
@@ -28,7 +29,7 @@
 
 .SUFFIXES:
 .DELETE_ON_ERROR:
-.PHONY: all setup setup-tests build test check crash jepsen machines soak sim fuzz lint format bench demo site clean
+.PHONY: all setup setup-tests build test test-more check crash jepsen machines soak sim fuzz lint format bench demo site clean
 
 node := node_modules/.bin/node
 toolchain := $(or $(BACKTAB_TOOLCHAIN),$(CURDIR)/.toolchain)
@@ -39,7 +40,7 @@ setup:
 	@sdk/setup.sh $(or $(components),npm toolchain browsers)
 
 setup-tests:
-	@sdk/setup.sh npm toolchain browsers tests nats
+	@sdk/setup.sh npm toolchain browsers tests nats llhttp mbedtls
 
 # ---- TypeScript ----
 shim_sources := $(shell find shim/src shim/generate -name '*.ts' -not -path '*/generated/*')
@@ -89,6 +90,11 @@ native sanitized wasm: | setup
 native-programs:
 	@$(MAKE) --no-print-directory native targets='--target all'
 
+# What `make test` runs.
+.PHONY: basic-native basic-wasm
+basic-native basic-wasm:
+	@$(MAKE) --no-print-directory $(@:basic-%=%) targets='--target basic-programs'
+
 # What `make check` runs.
 .PHONY: unit-tests page-programs
 unit-tests:
@@ -114,10 +120,9 @@ first: typescript
 
 # The demo has the least that shows it; the rest of the project is set up and built by the others, and
 # the programs for Raft while somebody looks at the first page.
-demo: components := demo
-demo: targets := --target kv-server kv-client
-demo: duration := half a minute
-demo: pages wasm
+demo:
+	@$(MAKE) --no-print-directory -j 2 pages wasm components=demo duration='a quarter of a minute' \
+	  targets='--target kv-server kv-client'
 	@$(node) site/demo.ts
 
 site: components := demo
@@ -148,6 +153,9 @@ pages: $(generated) unlink-installed
 
 test: setup-tests
 	@$(node) tests/run.ts $(SUITE)
+
+test-more: lint
+	@$(node) tests/run.ts test-more
 
 check: setup-tests
 	@$(node) tests/run.ts check
@@ -250,7 +258,7 @@ lint: $(generated) | shim/dist/types/index.d.ts
 	@$(node) node_modules/oxfmt/bin/oxfmt --list-different || \
 	  { echo 'These files are not formatted; make format does it.' >&2; exit 1; }
 	@$(clang_format) --dry-run --Werror $(cpp_files)
-	@sdk/setup.sh llhttp mbedtls go
+	@sdk/setup.sh go
 	@$(node) tools/lint/sources.ts $(if $(CHANGED),--changed)
 
 format:

@@ -1,10 +1,12 @@
 /**
- * `make test` and `make check`. The last line of the output is `N passed, N failed, N skipped`.
+ * `make test`, `make test-more` and `make check`. The last line of the output is `N passed, N failed, N skipped`.
  *
- *     node tests/run.ts                         every tier of tiers.ts, without the long parts
+ *     node tests/run.ts                         one path through each capability; with LONG=1 every tier
+ *     node tests/run.ts test-more               the other tests that are not long, apart from lint
  *     node tests/run.ts check                   the developer's loop
  *     node tests/run.ts unit disk tests/redis   a tier, an area and a path; see support/selection.ts
  */
+import { withBasicBuilds } from './capabilities.ts';
 import { runParts } from './support/runner.ts';
 import { select } from './support/selection.ts';
 import { isLong } from './support/settings.ts';
@@ -21,5 +23,8 @@ if (unknown !== undefined) {
   console.error(`no test matches "${unknown}"; name a tier (${names}), a folder or a file`);
   process.exit(2);
 }
-const chosen = select(words.length === 0 ? Object.keys(tiers) : words, isLong());
+const chosen =
+  words.length === 0 && !isLong()
+    ? select(['capabilities'], false).map(withBasicBuilds)
+    : select(words.length === 0 ? Object.keys(tiers) : words, isLong());
 process.exitCode = printSummary(await runParts(chosen)) ? 0 : 1;

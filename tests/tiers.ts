@@ -1,4 +1,7 @@
-/** The parts of both levels of tests: `make test` runs those that are not `long`, and `make release` all. */
+/**
+ * The parts of all levels of tests. `make test` and `make test-more` divide those that are not `long`
+ * between them, as capabilities.ts says, and `make release` runs all.
+ */
 import { packageParts } from '../release/parts.ts';
 import { make, node, withLong, type Part } from './support/part.ts';
 import { isLong, variants } from './support/settings.ts';

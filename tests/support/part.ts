@@ -4,6 +4,8 @@ import { globSync } from 'node:fs';
 /** What `make` builds by these names. */
 export type Build =
   | 'typescript'
+  | 'basic-native'
+  | 'basic-wasm'
   | 'native-programs'
   | 'unit-tests'
   | 'native'
@@ -11,6 +13,9 @@ export type Build =
   | 'page-programs'
   | 'previous-release'
   | 'wasm';
+
+/** What most parts need. */
+export const programs: readonly Build[] = ['typescript', 'native-programs', 'wasm'];
 
 interface Settings {
   /** Parts may share a name, such as the short and the long tests of a folder. */

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { causeOf, execute, say, type Execution } from './execute.ts';
 import { runJob, sayFailure, titleOf, type Outcome } from './job.ts';
-import { jobsOf, type Build, type Job, type Part } from './part.ts';
+import { jobsOf, programs, type Build, type Job, type Part } from './part.ts';
 import type { Failure } from './reporter.ts';
 import { requireProgram } from './requirements.ts';
 import { numberSetting } from './settings.ts';
@@ -23,17 +23,23 @@ export interface Hooks {
   record?(job: Job, outcome: Outcome): unknown;
 }
 
-/** What most parts need. */
-const programs: readonly Build[] = ['typescript', 'native-programs', 'wasm'];
+/** These share no directory with the other builds, and fill the cores while those wait or use only one. */
+const nativeBuilds: readonly Build[] = [
+  'basic-native',
+  'native-programs',
+  'unit-tests',
+  'native',
+  'sanitized',
+];
 
 const builds = new Map<string, Execution>();
 
-/** Runs the builds that have not run yet, one at a time, since each takes all cores. */
+/** Runs the builds that have not run yet, one at a time. */
 async function build({
   setup = [],
   needs = programs,
   ports = [],
-}: Part): Promise<Failure | undefined> {
+}: Pick<Part, 'setup' | 'needs' | 'ports'>): Promise<Failure | undefined> {
   const commands = new Map<string, string[]>();
   for (const name of setup) commands.set(`setup ${name}`, ['sdk/setup.sh', name]);
   for (const name of needs) commands.set(`make ${name}`, ['make', '--silent', name]);
@@ -49,6 +55,20 @@ async function build({
     if (execution.failure !== undefined) return { test: title, message: causeOf(execution) };
   }
   return undefined;
+}
+
+/** Runs the native builds beside the others. {@link build} then knows each part's result. */
+async function buildAhead(parts: readonly Part[]): Promise<void> {
+  await Promise.all(
+    [true, false].map(async (isNative) => {
+      for (const part of parts) {
+        const needs = (part.needs ?? programs).filter(
+          (name) => nativeBuilds.includes(name) === isNative,
+        );
+        await build({ ...(!isNative && part), needs });
+      }
+    }),
+  );
 }
 
 /** The result of a part that fails as a whole. */
@@ -79,6 +99,7 @@ async function runQueue(jobs: readonly Job[], run: (job: Job) => Promise<void>):
 /** A part whose build fails has one failed result, and the other parts still run. */
 export async function runParts(parts: readonly Part[], hooks: Hooks = {}): Promise<Result[]> {
   requireProgram('tini', 'tini');
+  await buildAhead(parts);
   const results: Result[] = [];
   const jobs: Job[] = [];
   for (const part of parts) {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requireLevels, select } from './selection.ts';
+import { tiers } from '../tiers.ts';
+import { capabilityJobs, requireLevels, select } from './selection.ts';
 
 function chosen(words: string, isLong = false): string[] {
   return select(words.split(' '), isLong).flatMap((part) =>
@@ -13,6 +14,21 @@ test('a test file that belongs to neither level is an error', () => {
   assert.throws(() => {
     requireLevels(['tests/e2e/page.test.ts', 'tests/stray.test.ts']);
   }, /Neither make test nor make release runs tests\/stray.test.ts;/);
+});
+
+test('make test, lint and make test-more run each short test once', () => {
+  assert.deepEqual(
+    ['capabilities', 'lint', 'test-more'].flatMap((word) => chosen(word)).sort(),
+    chosen(Object.keys(tiers).join(' ')).sort(),
+  );
+});
+
+test('a capability whose test is gone, or of the release level, is an error', () => {
+  for (const file of ['tests/go/gone', 'tests/go/calls'])
+    assert.throws(
+      () => capabilityJobs({ Go: `tests/go/server ${file}` }),
+      /"Go" has no short test/,
+    );
 });
 
 test('a path selects the tests below it, in each browser that runs them', () => {

@@ -1,9 +1,10 @@
 /** Which tests the words of `make test SUITE=…` stand for. */
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { relative } from 'node:path';
+import { capabilities } from '../capabilities.ts';
 import { allParts, check, tiers } from '../tiers.ts';
-import { jobsOf, type Job, type Part } from './part.ts';
+import { jobsOf, testFiles, type Job, type Part } from './part.ts';
 
 const parts = [...new Set([...allParts, ...check])];
 const jobs = parts.flatMap(jobsOf);
@@ -16,10 +17,34 @@ function matches(word: string, { part, file = '' }: Job): boolean {
   return word.split('-').every((each) => words.includes(each));
 }
 
+/** What continuous integration runs after lint. */
+const shortJobs = jobs.filter(
+  ({ part }) => allParts.includes(part) && !part.long && !part.releaseOnly && part.name !== 'lint',
+);
+
+/** @throws Error if a word of a capability stands for no short test, as after a file was renamed */
+export function capabilityJobs(table: Record<string, string> = capabilities): Job[] {
+  return Object.entries(table).flatMap(([capability, words]) =>
+    words.split(/\s+/).flatMap((word) => {
+      const files = globSync(testFiles(word));
+      const found = shortJobs.filter(
+        ({ part, file = '' }) => part.name === word || files.includes(file),
+      );
+      if (found.length > 0) return found;
+      throw new Error(`"${capability}" has no short test ${word}; correct tests/capabilities.ts.`);
+    }),
+  );
+}
+
 function choose(word: string, isLong: boolean, isRelease: boolean): Job[] {
   const isInLongRun = ({ part }: Job): boolean => isRelease || part.releaseOnly !== true;
   const isInRun = (job: Job): boolean => isInLongRun(job) && (isLong || job.part.long !== true);
   if (word === 'check') return jobs.filter(({ part }) => check.includes(part));
+  if (word === 'capabilities') return capabilityJobs();
+  if (word === 'test-more') {
+    const earlier = capabilityJobs();
+    return shortJobs.filter((job) => !earlier.includes(job));
+  }
   const tier = Object.hasOwn(tiers, word) ? tiers[word] : undefined;
   if (tier) return jobs.filter((job) => tier.includes(job.part) && isInRun(job));
   // `node` is the earlier name of some of the shim's tests.
@@ -35,8 +60,9 @@ function choose(word: string, isLong: boolean, isRelease: boolean): Job[] {
 }
 
 /**
- * Each word is a tier, `check`, a part, a path, or an area such as `disk` that paths have in them. Long
- * parts are left out unless `isLong` is set, the word is their name, or it stands for nothing else.
+ * Each word is a level (`check`, `capabilities`, `test-more`), a tier, a part, a path, or an area such as
+ * `disk` that paths have in them. Long parts are left out unless `isLong` is set, the word is their name,
+ * or it stands for nothing else.
  *
  * @param isRelease - whether the parts that only a release runs count as long ones
  * @returns the parts in the order of tiers.ts, with only the chosen files

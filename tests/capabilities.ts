@@ -1,0 +1,41 @@
+/**
+ * What `make test` runs: a real path through each capability, with no more builds than those take.
+ * `make test-more` runs all other short tests of tiers.ts, so a new test file is in continuous
+ * integration without being named here.
+ */
+import { programs, type Build, type Part } from './support/part.ts';
+
+/** A word is the name of a part, or a glob of files without their ending `.test.ts`. */
+export const capabilities: Record<string, string> = {
+  'C++ in tabs: files, sockets, threads, processes, sites and the page API': 'chromium firefox',
+  'Synced data survives a killed browser or process': 'tests/{crash,nodejs}/kills',
+  'Synced data survives a power loss': 'tests/crash/{logged,power-loss}',
+  'Disks and their archives': 'shim/src/disk/{tree/disk,tree/model,tar/tar}',
+  'TCP and UDP': 'shim/src/net/{tcp/tcp,udp/udp}',
+  'WASI 0.1, 0.2 and 0.3': 'shim/src/wasi/{filesystem,sockets,p1/p1,p3/command,http/serve}',
+  'The compiler and the build wrappers': 'sdk/tests/{driver,cross,handlers,standard-library}',
+  'Mappings, signals and modules': 'sdk/tests/{mappings,outside-signals,dlopen}',
+  Sanitizers: 'sanitizers',
+  Rust: 'examples/rust/journal',
+  Go: 'tests/go/server',
+  'The examples': 'examples/{kv/kv,raft/raft,stack/stack}',
+  'Raft: simulated, native, and in the tabs of the demo': 'seeds raft-wasm/raftd site/cluster',
+  'Node.js and its directories': 'tests/nodejs/{api,tool,host-modes}',
+  'A network of several machines': 'tests/machines/machines',
+  'The network outside': 'tests/outside/program',
+  'The simulator': 'tests/sim/{command,disk,races,coverage,debugger,suites,check-history}',
+  'A server package in tests': 'ports/redis/{package,runners,clock,snapshots,with}',
+  'Bundles and their check': 'cli/src/{bundle/bundle,check/command}',
+  'The npm package': 'tests/package/package',
+};
+
+const basicBuilds: Partial<Record<Build, Build>> = {
+  'native-programs': 'basic-native',
+  'page-programs': 'basic-wasm',
+  wasm: 'basic-wasm',
+};
+
+/** These tests run only the programs of CMake's target `basic-programs`. */
+export function withBasicBuilds(part: Part): Part {
+  return { ...part, needs: (part.needs ?? programs).map((build) => basicBuilds[build] ?? build) };
+}
