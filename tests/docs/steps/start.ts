@@ -3,8 +3,13 @@ import { hello, joined, prints, serveNats, servesTheRest, type Steps } from './c
 
 export const start: Steps = {
   'README.md': {
-    // Other tests run the first example and the demo, and this one is among the tests.
-    'make first': () => Promise.resolve(),
+    // Other tests run the demo, and this one is among the tests.
+    'make demo': () => Promise.resolve(),
+    './backtab c++ -std=c++20 -O2 examples/http': async (shell, text) => {
+      const [compile = '', ...rest] = text.split('\n');
+      await shell.run(compile);
+      await servesTheRest(/is at port 80/, /^## Run your own server$/m)(shell, rest.join('\n'));
+    },
     './backtab cargo': servesTheRest(/listening/, hello),
     './backtab up': servesTheRest(undefined, hello),
   },
