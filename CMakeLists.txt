@@ -84,6 +84,8 @@ else()
   add_subdirectory(bench/raft)
   add_subdirectory(sdk/cmake)
   add_subdirectory(examples)
+  # What `make demo` starts with. Targets that are named separately are built one after the other.
+  add_custom_target(kv-programs DEPENDS kv-client kv-server)
   add_subdirectory(tests/conformance)
   add_subdirectory(tests/crash)
   add_subdirectory(tests/programs)

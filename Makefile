@@ -122,7 +122,7 @@ first: typescript
 # the programs for Raft while somebody looks at the first page.
 demo:
 	@$(MAKE) --no-print-directory -j 2 pages wasm components=demo duration='a quarter of a minute' \
-	  targets='--target kv-server kv-client'
+	  targets='--target kv-programs'
 	@$(node) site/demo.ts
 
 site: components := demo

@@ -158,10 +158,12 @@ edit "$zones/tzdb.cpp" '1i #include "built_in_zones.h"' 's/\bifstream\b/__time_z
   '/unable to determine the name of the current time zone/c __name = "Etc/UTC";'
 printf 'extern "C" const char __built_in_%s[] = R"(%s\n)";\n' zones "$(<"$zoneinfo/tzdata.zi")" \
   leap_seconds "$(grep -v '^#' "$zoneinfo/leap-seconds.list")" >"$zones/tzdata.cpp"
+# These need each other, and most of their time goes into the same templates.
+printf '#include "%s.cpp"\n' tzdb tzdb_list time_zone >"$zones/time_zones.cpp"
 
 # `new` and `delete` are those of libc++abi.
 mapfile -t files < <(ls "$sources"/libcxx/src/{,filesystem/,ryu/}*.cpp | grep -vE '/(atomic|new|random)\.cpp$')
-library libc++ "$build"/{atomic,random}.cpp "$zones"/{chrono_exception,time_zone,tz*}.cpp "${files[@]}"
+library libc++ "$build"/{atomic,random}.cpp "$zones"/{chrono_exception,time_zones,tzdata}.cpp "${files[@]}"
 mapfile -t files < <(ls "$sources"/libcxx/src/experimental/{keep,log_hardening_failure}.cpp)
 library libc++experimental "${files[@]}"
 mapfile -t files < <(ls "$sources"/libcxxabi/src/*.cpp |

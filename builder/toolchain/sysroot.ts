@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
+import { mallocTuning } from '../malloc-tuning.ts';
 import { filesBelow } from '../ports/files.ts';
 import { digestOfCode } from '../source-code.ts';
 import { openStore } from '../store.ts';
@@ -38,7 +39,8 @@ export const versionOf = (compiler: string): string =>
 /** The environment of the scripts and the makefile of sdk, which names the tools. */
 export function environment({ tools }: Llvm): NodeJS.ProcessEnv {
   const { clang, 'clang++': cxx, 'llvm-ar': ar, 'llvm-nm': nm, 'wasm-ld': ld } = tools;
-  return { ...process.env, WASM_CC: clang, WASM_CXX: cxx, WASM_AR: ar, WASM_NM: nm, WASM_LD: ld };
+  const names = { WASM_CC: clang, WASM_CXX: cxx, WASM_AR: ar, WASM_NM: nm, WASM_LD: ld };
+  return { ...process.env, ...mallocTuning, ...names };
 }
 
 function keyOf(steps: Steps, llvm: Llvm, checksums: readonly string[]): string {

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { root, toolchain } from '../../builder/checkout.ts';
 import { digest, digestOfPath } from '../../builder/digest.ts';
 import { outputOf } from '../../builder/executables.ts';
+import { mallocTuning } from '../../builder/malloc-tuning.ts';
 import { openStore } from '../../builder/store.ts';
 
 /** The code of clang is in shared libraries, so its executable does not identify it. */
@@ -34,6 +35,7 @@ function hiddenInputs(build: string): string[] {
 const [build = ''] = process.argv.slice(2);
 const store = openStore();
 const variables = {
+  ...mallocTuning,
   BACKTAB_CCACHE: outputOf(['ccache', '--version']) === undefined ? '' : '1',
   CCACHE_DIR: join(store.directory, 'ccache'),
   CCACHE_MAXSIZE: `${Math.ceil(store.limitBytes / 4 / 1000)}k`,
