@@ -9,14 +9,19 @@ import { download, downloadAll, unpack, type DebianFile } from '../toolchain/deb
 import { applyPatches } from '../toolchain/patches.ts';
 import { prefixPlaceholder } from '../toolchain/sdk-package.ts';
 import { hasCommand } from '../toolchain/system-packages.ts';
+import { cpuSecondsOf } from './estimates.ts';
 import { copyFiles } from './files.ts';
+import { buildLimit } from './jobs.ts';
 import { goKey, libraryKey, linkerKey, recipeKey, rustKey } from './keys.ts';
 import { downloadsOf, Recipes, withDependencies, type Recipe } from './recipe.ts';
+import { runTasks, type Task } from './schedule.ts';
 import { canRunPrograms, fixedVariables, runStep, type Step } from './steps.ts';
 import { inWorkspace, restoreTrees, saveTrees, workspaceParent } from './workspace.ts';
 
 /** Debug information, which some projects ask for, would name the toolchain's directory. */
 const OPTIMIZED = '-O2 -g0';
+
+const CONCURRENT_DOWNLOADS = 4;
 
 /** The variables with which the user has chosen other flags than those of a release. */
 export function chosenFlags(): Record<string, string> {
@@ -45,6 +50,12 @@ export interface CacheOptions {
   readonly flags?: Readonly<Record<string, string>>;
   /** The directory with the library of one of backtab's ports, if that need not be built. */
   readonly prebuilt?: (name: string) => string | undefined;
+}
+
+/** The ports whose libraries are wanted, and those whose programs are. */
+export interface Targets {
+  readonly libraries?: readonly Recipe[];
+  readonly programs?: readonly Recipe[];
 }
 
 /** Builds ports unless they are up to date. */
@@ -110,48 +121,53 @@ export class PortCache {
     return digest(...parts);
   }
 
+  /** Downloads the sources of the targets. Resolves to the builds that the store lacks. */
+  async plan({ libraries = [], programs = [] }: Targets): Promise<Task[]> {
+    await this.#download([...libraries, ...programs]);
+    const linked = await this.#missing(programs, 'programs');
+    const onlyLibraries = programs.filter(({ functions }) => !functions.has('programs'));
+    const named = await this.#missing([...libraries, ...onlyLibraries], 'libraries');
+    for (const each of [...linked, ...named]) this.#checkAllowed(each);
+    const needed = withDependencies([...named, ...linked.flatMap(({ depends }) => depends)]);
+    const ofLibraries = new Map<Recipe, Task>();
+    const task = (recipe: Recipe, run: Task['run']): Task => ({
+      // Programs also follow their own port's library, whose workspace and trees they use.
+      needs: withDependencies([recipe]).flatMap((each) => ofLibraries.get(each) ?? []),
+      seconds: cpuSecondsOf(recipe),
+      run,
+    });
+    for (const each of await this.#missing(needed, 'libraries'))
+      ofLibraries.set(
+        each,
+        task(each, (signal) => this.#library(each, signal)),
+      );
+    const ofPrograms = linked.map((each) => task(each, (signal) => this.#programs(each, signal)));
+    return [...ofLibraries.values(), ...ofPrograms];
+  }
+
+  /** Builds the targets, and independent ports concurrently. */
+  async build(targets: Targets): Promise<void> {
+    await runTasks(await this.plan(targets), buildLimit());
+  }
+
   /** Builds a port's library. Resolves to the directory with its files, which is missing if it has none. */
   async library(recipe: Recipe): Promise<string> {
-    const prebuilt = this.#prebuilt(recipe);
-    if (prebuilt !== undefined) return prebuilt;
-    const key = await this.#builtKey(recipe);
-    const entry = await openStore().entry('libraries', key, async (draft) => {
-      if (!recipe.functions.has('build')) return;
-      await this.#inWorkspace(recipe, async (work, libraries) => {
-        if (!(await restoreTrees(openStore(), key, work)))
-          await this.#build(recipe, work, libraries);
-        copyFiles(join(work, 'library'), join(draft, 'library'));
-      });
-    });
-    return join(entry, 'library');
+    await this.build({ libraries: [recipe] });
+    return await this.#library(recipe);
   }
 
   /** Builds a port's programs. Resolves to the directory with them, which is missing if it has none. */
   async programs(recipe: Recipe): Promise<string> {
-    if (!recipe.functions.has('programs')) return join(await this.library(recipe), '../out');
-    const store = openStore();
-    const linker = linkerKey(this.#toolchain);
-    const { built, compiled, linked } = await this.#programKeys(recipe);
-    const entry = await store.entry('programs', linked, (draft) =>
-      this.#inWorkspace(recipe, async (work, libraries) => {
-        if ((await restoreTrees(store, compiled, work)) || (await restoreTrees(store, built, work)))
-          console.error(`backtab: linking ${recipe.name}`);
-        else await this.#build(recipe, work, libraries);
-        mkdirSync(join(work, 'out'));
-        await this.#run('programs', recipe, work);
-        await saveTrees(store, compiled, work);
-        if (linkerKey(this.#toolchain) !== linker) throw changedError(recipe);
-        copyFiles(join(work, 'out'), join(draft, 'out'));
-      }),
-    );
-    return join(entry, 'out');
+    await this.build({ programs: [recipe] });
+    return await this.#programs(recipe);
   }
 
   /** Whether the store has a port's library or its programs. */
-  async isBuilt(recipe: Recipe, part: 'libraries' | 'programs'): Promise<boolean> {
+  async isBuilt(recipe: Recipe, part: keyof Targets): Promise<boolean> {
     if (!recipe.functions.has(part === 'programs' ? part : 'build')) return true;
-    const { built, linked } = await this.#programKeys(recipe);
-    return openStore().find(part, part === 'programs' ? linked : built) !== undefined;
+    const key =
+      part === 'programs' ? (await this.#programKeys(recipe)).linked : await this.#builtKey(recipe);
+    return openStore().find(part, key) !== undefined;
   }
 
   /** Builds the programs of ports and of their companions. Resolves to the files that each has in `directory`. */
@@ -159,11 +175,71 @@ export class PortCache {
     recipes: readonly Recipe[],
     directory: string,
   ): Promise<Map<Recipe, string[]>> {
+    const programs = this.recipes.withCompanions(recipes);
+    await this.build({ programs });
     const copied = new Map<Recipe, string[]>();
-    for (const recipe of this.recipes.withCompanions(recipes)) {
-      copied.set(recipe, copyFiles(await this.programs(recipe), directory));
-    }
+    for (const each of programs) copied.set(each, copyFiles(await this.#programs(each), directory));
     return copied;
+  }
+
+  async #download(recipes: readonly Recipe[]): Promise<void> {
+    const sources = withDependencies(recipes)
+      .filter((each) => !this.#keys.has(each) && !this.#prebuilt(each))
+      .flatMap((each) => [each, ...each.sources]);
+    const tasks = Array.from(new Set(sources), (each) => ({ run: () => this.sourceFiles(each) }));
+    await runTasks(tasks, CONCURRENT_DOWNLOADS);
+  }
+
+  async #missing(recipes: readonly Recipe[], part: keyof Targets): Promise<Recipe[]> {
+    const missing = [];
+    for (const each of new Set(recipes)) {
+      if (part === 'libraries' && this.#prebuilt(each)) continue;
+      if (!(await this.isBuilt(each, part))) missing.push(each);
+    }
+    return missing;
+  }
+
+  #checkAllowed(recipe: Recipe): void {
+    if (process.env['BACKTAB_NO_BUILD'] !== '1' || !this.#isOurs(recipe)) return;
+    throw new ToolError(
+      `the port ${recipe.name} is not built, and tests build no ports; name it among the needs of the test's part`,
+    );
+  }
+
+  async #library(recipe: Recipe, signal?: AbortSignal): Promise<string> {
+    const prebuilt = this.#prebuilt(recipe);
+    if (prebuilt !== undefined) return prebuilt;
+    const key = await this.#builtKey(recipe);
+    const entry = await openStore().entry('libraries', key, async (draft) => {
+      if (!recipe.functions.has('build')) return;
+      await this.#inWorkspace(recipe, signal, async (work, libraries) => {
+        if (!(await restoreTrees(openStore(), key, work)))
+          await this.#build(recipe, work, libraries, signal);
+        copyFiles(join(work, 'library'), join(draft, 'library'));
+      });
+    });
+    return join(entry, 'library');
+  }
+
+  async #programs(recipe: Recipe, signal?: AbortSignal): Promise<string> {
+    if (!recipe.functions.has('programs'))
+      return join(await this.#library(recipe, signal), '../out');
+    const store = openStore();
+    const linker = linkerKey(this.#toolchain);
+    const { built, compiled, linked } = await this.#programKeys(recipe);
+    const entry = await store.entry('programs', linked, (draft) =>
+      this.#inWorkspace(recipe, signal, async (work, libraries) => {
+        if ((await restoreTrees(store, compiled, work)) || (await restoreTrees(store, built, work)))
+          console.error(`backtab: linking ${recipe.name}`);
+        else await this.#build(recipe, work, libraries, signal);
+        mkdirSync(join(work, 'out'));
+        await this.#run('programs', recipe, work, signal);
+        await saveTrees(store, compiled, work);
+        if (linkerKey(this.#toolchain) !== linker) throw changedError(recipe);
+        copyFiles(join(work, 'out'), join(draft, 'out'));
+      }),
+    );
+    return join(entry, 'out');
   }
 
   #isOurs = (recipe: Recipe): boolean => dirname(recipe.folder) === this.recipes.directory;
@@ -207,9 +283,9 @@ export class PortCache {
   }
 
   /** Runs a step. Its result would be stored under the wrong key if an input had changed meanwhile. */
-  async #run(step: Step, recipe: Recipe, work: string): Promise<void> {
+  async #run(step: Step, recipe: Recipe, work: string, signal?: AbortSignal): Promise<void> {
     if (!recipe.functions.has(step)) return;
-    await runStep(this.#root, step, recipe, work, this.#flags);
+    await runStep(this.#root, step, recipe, work, this.#flags, signal);
     const [now, isLinking] = [new Recipes(this.#root).get(recipe.folder), step === 'programs'];
     const isSame =
       recipeKey(now, this.recipes.directory, isLinking) === this.#recipeKey(recipe, isLinking) &&
@@ -220,23 +296,28 @@ export class PortCache {
 
   async #inWorkspace(
     recipe: Recipe,
+    signal: AbortSignal | undefined,
     use: (work: string, libraries: string[]) => Promise<void>,
   ): Promise<void> {
-    if (process.env['BACKTAB_NO_BUILD'] === '1' && this.#isOurs(recipe)) {
-      throw new ToolError(
-        `the port ${recipe.name} is not built, and tests build no ports; name it among the needs of the test's part`,
-      );
-    }
+    // The store may have evicted a library since the plan was made. Asking again restores it, and renews it.
     const libraries: string[] = [];
-    for (const each of withDependencies(recipe.depends)) libraries.push(await this.library(each));
+    for (const each of withDependencies(recipe.depends))
+      libraries.push(await this.#library(each, signal));
     const work = this.#work(recipe);
     await inWorkspace(work, this.#toolchain, async () => {
+      signal?.throwIfAborted();
       if (recipe.crates) await installDebianRust(recipe.crates, join(work, 'toolchain/rust'));
       await use(work, libraries);
     });
   }
 
-  async #build(recipe: Recipe, work: string, libraries: readonly string[]): Promise<void> {
+  async #build(
+    recipe: Recipe,
+    work: string,
+    libraries: readonly string[],
+    signal?: AbortSignal,
+  ): Promise<void> {
+    signal?.throwIfAborted();
     console.error(`backtab: building ${recipe.name}`);
     const prefix = join(work, 'prefix');
     for (const library of libraries) copyFiles(library, prefix, [prefixPlaceholder, prefix]);
@@ -245,8 +326,8 @@ export class PortCache {
     for (const each of recipe.binaries)
       await unpack((await download(each)).path, join(work, 'sources', each.name));
     if (recipe.functions.has('native')) await this.unpack(recipe, join(work, 'native'));
-    await this.#run('native', recipe, work);
-    await this.#run('build', recipe, work);
+    await this.#run('native', recipe, work, signal);
+    await this.#run('build', recipe, work, signal);
     copyFiles(join(work, 'stage', prefix), join(work, 'library'), [prefix, prefixPlaceholder]);
     if (!recipe.functions.has('programs') || !recipe.functions.has('build')) return;
     // Its programs use the library as any others would.

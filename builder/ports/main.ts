@@ -83,17 +83,37 @@ function addPrebuilt(name: string): boolean {
   return true;
 }
 
-/** Builds and installs one port. Resolves to false if it is installed and up to date. */
+const isOurs = ({ folder }: Recipe): boolean => dirname(folder) === cache.recipes.directory;
+
+const isPrebuilt = (recipe: Recipe): boolean =>
+  isOurs(recipe) && prebuilt(recipe.name) !== undefined;
+
+/** Whether a port is installed and up to date. */
+async function isCurrent(recipe: Recipe, isNamed: boolean): Promise<boolean> {
+  if (!prefix.installed.includes(recipe.name)) return false;
+  const key = prefix.originOf(recipe.name)?.key;
+  // What came from the SDK package or an earlier release stays until the user removes it.
+  return key === undefined ? isOurs(recipe) || !isNamed : key === (await cache.key(recipe));
+}
+
+/** Builds concurrently what {@link addBuilt} installs: libraries, and the programs of ports without one. */
+async function buildOutdated(named: readonly Recipe[]): Promise<void> {
+  const libraries = [];
+  for (const each of withDependencies(named))
+    if (!isPrebuilt(each) && !(await isCurrent(each, named.includes(each)))) libraries.push(each);
+  const programs = libraries.filter(({ functions }) => !functions.has('build'));
+  await cache.build({ libraries, programs: cache.recipes.withCompanions(programs) });
+  // Only the result of `build` tells whether it installs a library.
+  for (const each of libraries) if (!existsSync(await cache.library(each))) programs.push(each);
+  await cache.build({ programs: cache.recipes.withCompanions(programs) });
+}
+
+/** Installs one port. Resolves to false if it is installed and up to date. */
 async function addBuilt(recipe: Recipe, isNamed: boolean): Promise<boolean> {
   const { name, about, depends } = entryOf(recipe);
-  const isOurs = dirname(recipe.folder) === cache.recipes.directory;
-  if (isOurs && prebuilt(name) !== undefined) return addPrebuilt(name);
-  const isInstalled = prefix.installed.includes(name);
-  const installedKey = prefix.originOf(name)?.key;
-  // What came from the SDK package or an earlier release stays until the user removes it.
-  if (isInstalled && installedKey === undefined && (isOurs || !isNamed)) return false;
+  if (isPrebuilt(recipe)) return addPrebuilt(name);
+  if (await isCurrent(recipe, isNamed)) return false;
   const key = await cache.key(recipe);
-  if (isInstalled && key === installedKey) return false;
   const library = await cache.library(recipe);
   const parts: [string, string][] = [[library, '']];
   for (const each of existsSync(library) ? [] : cache.recipes.withCompanions([recipe])) {
@@ -122,6 +142,7 @@ async function add(words: readonly string[]): Promise<void> {
     withDependencies([...recipes.values()]).filter(({ name }) => !prefix.installed.includes(name)),
   );
   await prefix.locked(async () => {
+    await buildOutdated([...recipes.values()]);
     const added = new Set<Recipe>();
     for (const word of words) {
       const recipe = recipes.get(word);

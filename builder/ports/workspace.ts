@@ -1,5 +1,5 @@
 /**
- * The directory in which a port is built. It is removed after a success.
+ * The directory in which a port is built. It is kept only if that build fails.
  *
  *     toolchain/                    a view of the toolchain, without the user's libraries, and with Rust if needed
  *     source/, sources/, native/    the trees of the build
@@ -92,7 +92,10 @@ export function inWorkspace(
   return withLock(`${work}.pid`, async () => {
     remove();
     makeView(toolchain, join(work, 'toolchain'));
-    await use();
+    await use().catch((error: unknown) => {
+      if (error instanceof Error && error.name === 'AbortError') remove();
+      throw error;
+    });
     remove();
   });
 }
