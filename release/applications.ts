@@ -108,7 +108,11 @@ if (import.meta.main) {
     const names = process.argv.slice(2);
     const chosen =
       names.length === 0 ? portsWith('stack.json') : names.map((name) => ports.recipes.get(name));
-    for (const { name } of chosen.filter(isApplication)) {
+    const applications = chosen.filter(isApplication).map(({ name }) => name);
+    const programs = ports.recipes.withCompanions(withServers(applications));
+    await installTools(programs);
+    await ports.build({ programs });
+    for (const name of applications) {
       await buildApplication(name);
       console.log(`${name}: build/applications/${name}/site`);
     }

@@ -1,59 +1,32 @@
-/** `make first`: builds and installs the packages of the README's first example, and runs it. */
+/** `make first`: builds and installs the packages of the README's example first.mjs, and runs it. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { root } from '../builder/checkout.ts';
 import { ToolError } from '../builder/errors.ts';
-import { installTools, ports } from '../builder/gallery.ts';
-import { withDependencies, type Recipe } from '../builder/ports/recipe.ts';
+import { buildLimit, jobLimit } from '../builder/ports/jobs.ts';
+import { runTasks } from '../builder/ports/schedule.ts';
 import { say } from '../builder/toolchain/steps.ts';
-import { installPackages, packPackage } from './packages.ts';
+import { installPackages, packPackages, planPackages } from './packages.ts';
 
-const SERVER = 'postgres-18';
+const packages = ['backtab', 'postgres-18'];
 
-/** The CPU time of the longer builds, as measured on an AMD EPYC (Zen 3). */
-const cpuSeconds: Record<string, number> = {
-  [SERVER]: 600,
-  'openssl-small': 160,
-  busybox: 150,
-  'icu-collation': 60,
-  libxml2: 55,
-  make: 40,
-};
-const USUAL_CPU_SECONDS = 20;
+/** The share of the CPU time that more cores cannot shorten: configure scripts and links on the critical path. */
+const SERIAL_SHARE = 0.2;
 
-/** Configure scripts and links use one core. */
-const SERIAL_SHARE = 0.25;
-
-function secondsOf({ name }: Recipe): number {
-  const share = SERIAL_SHARE + (1 - SERIAL_SHARE) / availableParallelism();
-  return (cpuSeconds[name] ?? USUAL_CPU_SECONDS) * share;
-}
-
-async function buildPorts(server: Recipe): Promise<void> {
-  await installTools([server]);
-  const missing: [Recipe, () => Promise<string>][] = [];
-  for (const program of ports.recipes.withCompanions([server]).reverse()) {
-    if (await ports.isBuilt(program, 'programs')) continue;
-    for (const each of withDependencies(program.depends))
-      if (!(await ports.isBuilt(each, 'libraries')))
-        missing.push([each, () => ports.library(each)]);
-    missing.push([program, () => ports.programs(program)]);
-  }
-  for (const [index, [recipe, build]] of missing.entries()) {
-    const later = missing.slice(index + 1).reduce((sum, [each]) => sum + secondsOf(each), 0);
-    const start = performance.now();
-    const report = (): void => {
-      const own = secondsOf(recipe) - (performance.now() - start) / 1000;
-      const left =
-        own < 0 ? 'slower than estimated' : `about ${Math.ceil((own + later) / 60)} min left`;
-      say(`port ${index + 1} of ${missing.length}, ${left}`);
-    };
-    report();
-    const timer = setInterval(report, 60_000);
-    await build().finally(() => clearInterval(timer));
-  }
+async function buildPorts(): Promise<void> {
+  const tasks = await planPackages(packages);
+  const cpuSeconds = tasks.reduce((sum, { seconds = 0 }) => sum + seconds, 0);
+  const share = Math.max(SERIAL_SHARE, 1 / Math.min(jobLimit(), availableParallelism()));
+  const endMs = performance.now() + cpuSeconds * share * 1000;
+  const report = (): void => {
+    const minutes = Math.ceil((endMs - performance.now()) / 60_000);
+    say(minutes > 0 ? `about ${minutes} min left` : 'still building, slower than estimated');
+  };
+  if (cpuSeconds > 0) report();
+  const timer = setInterval(report, 60_000);
+  await runTasks(tasks, buildLimit()).finally(() => clearInterval(timer));
 }
 
 try {
@@ -61,11 +34,11 @@ try {
     readFileSync(join(root, 'README.md'), 'utf8'),
   )?.[1];
   if (example === undefined) throw new ToolError('README.md has no block first.mjs; restore it');
-  await buildPorts(ports.recipes.get(SERVER));
+  await buildPorts();
   const [dist, project] = [join(root, 'build/dist'), join(root, 'build/first')];
   mkdirSync(dist, { recursive: true });
   say(`packing into ${relative('.', dist)}, and installing in ${relative('.', project)}`);
-  installPackages(project, [await packPackage('backtab', dist), await packPackage(SERVER, dist)]);
+  installPackages(project, await packPackages(packages, dist));
   const script = relative('.', join(project, 'first.mjs'));
   writeFileSync(script, example);
   say(`running node_modules/.bin/node ${script}`);

@@ -55,7 +55,7 @@ async function release(subjects: readonly string[], words: readonly string[]): P
   const problems: string[] = [];
   for (const name of isWhole ? packageNames() : packagesFor(parts)) {
     try {
-      tarballs.set(name, await distribution.add(name));
+      for (const tarball of await distribution.add([name])) tarballs.set(name, tarball);
     } catch (error) {
       console.error(`backtab: ${name}:`, error instanceof ToolError ? error.message : error);
       problems.push(`The package ${name} was not built: ${messageOf(error).split('\n')[0]}`);

@@ -6,24 +6,54 @@ import { join, resolve } from 'node:path';
 import { digest, digestOfPath } from '../builder/digest.ts';
 import { installTools, ports, portsWith } from '../builder/gallery.ts';
 import { copyFiles } from '../builder/ports/files.ts';
-import type { Recipe } from '../builder/ports/recipe.ts';
+import { buildLimit } from '../builder/ports/jobs.ts';
+import { withDependencies, type Recipe } from '../builder/ports/recipe.ts';
+import { runTasks, type Task } from '../builder/ports/schedule.ts';
 import { openStore } from '../builder/store.ts';
 import { pack } from './dist/pack.ts';
 import { stageSdk } from './dist/sdk.ts';
 import { stageTool } from './dist/tool.ts';
 import { tarballName } from './installed.ts';
-import { stageServer } from './servers/build.ts';
+import { declarations, stageServer } from './servers/build.ts';
+import { noticesOf } from './servers/notices.ts';
 
 /** The packages of a release. */
 export function packageNames(): string[] {
   return ['backtab', 'sdk', ...portsWith('server.ts').map(({ name }) => name)];
 }
 
+const sdkLibraries = (prebuilt?: readonly Recipe[]): Recipe[] =>
+  withDependencies(prebuilt ?? ports.recipes.all().filter(({ isPrebuilt }) => isPrebuilt));
+
+/** Installs the tools and downloads the sources of packages. Resolves to the work that precedes packing. */
+export async function planPackages(
+  names: readonly string[],
+  prebuilt?: readonly Recipe[],
+): Promise<Task[]> {
+  const libraries = names.includes('sdk') ? sdkLibraries(prebuilt) : [];
+  const servers = names
+    .filter((name) => name !== 'backtab' && name !== 'sdk')
+    .map((name) => ports.recipes.get(name));
+  const planPorts = async (): Promise<Task[]> => {
+    await installTools([...libraries, ...servers]);
+    return await ports.plan({ libraries, programs: ports.recipes.withCompanions(servers) });
+  };
+  // The declarations need no download, so they are compiled meanwhile.
+  const [, builds] = await Promise.all([
+    servers.length > 0 ? declarations() : undefined,
+    planPorts(),
+  ]);
+  const shipped = withDependencies([...libraries, ...servers])
+    .flatMap((each) => [each, ...each.sources])
+    .filter(({ source }) => source !== undefined);
+  return [...builds, ...shipped.map((each) => ({ run: () => noticesOf(each) }))];
+}
+
 async function stage(name: string, directory: string, prebuilt?: readonly Recipe[]): Promise<void> {
-  if (name === 'backtab') stageTool(directory);
+  if (name === 'backtab') await stageTool(directory);
   else if (name !== 'sdk') await stageServer(ports.recipes.get(name), directory);
   else {
-    const libraries = prebuilt ?? ports.recipes.all().filter(({ isPrebuilt }) => isPrebuilt);
+    const libraries = sdkLibraries(prebuilt);
     await installTools(libraries);
     await stageSdk(directory, libraries);
   }
@@ -52,6 +82,17 @@ export async function packPackage(
   );
   copyFiles(await openStore().entry('tarballs', key, (to) => pack(staged, to)), destination);
   return resolve(destination, tarballName(name));
+}
+
+/** Like {@link packPackage} for several packages, which are packed concurrently. */
+export async function packPackages(
+  names: readonly string[],
+  destination: string,
+  prebuilt?: readonly Recipe[],
+): Promise<string[]> {
+  const tasks = names.map((name) => ({ run: () => packPackage(name, destination, prebuilt) }));
+  await runTasks(tasks, buildLimit());
+  return names.map((name) => resolve(destination, tarballName(name)));
 }
 
 /** Installs tarballs with npm and without a registry. The project is created if it is missing. */

@@ -2,8 +2,10 @@
 import { hash } from 'node:crypto';
 import { appendFileSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative, basename } from 'node:path';
+import { buildLimit } from '../../builder/ports/jobs.ts';
 import type { Recipe } from '../../builder/ports/recipe.ts';
-import { packPackage } from '../packages.ts';
+import { runTasks } from '../../builder/ports/schedule.ts';
+import { packPackages, planPackages } from '../packages.ts';
 import { writeSource } from '../servers/source.ts';
 
 /** It starts without the files of an earlier run. */
@@ -16,13 +18,16 @@ export class Distribution {
       rmSync(join(directory, file));
   }
 
-  /** Builds a package as {@link packPackage} does, and resolves to its tarball. */
-  async add(name: string, prebuilt?: readonly Recipe[]): Promise<string> {
-    const tarball = await packPackage(name, this.#directory, prebuilt);
-    this.#list(tarball);
-    const source = await writeSource(tarball);
-    if (source !== undefined) this.#list(source);
-    return tarball;
+  /** Builds packages as {@link packPackages} does, and resolves to their tarballs. */
+  async add(names: readonly string[], prebuilt?: readonly Recipe[]): Promise<string[]> {
+    await runTasks(await planPackages(names, prebuilt), buildLimit());
+    const tarballs = await packPackages(names, this.#directory, prebuilt);
+    for (const tarball of tarballs) {
+      this.#list(tarball);
+      const source = await writeSource(tarball);
+      if (source !== undefined) this.#list(source);
+    }
+    return tarballs;
   }
 
   #list(path: string): void {

@@ -8,6 +8,7 @@
  */
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { ToolError } from '../../builder/errors.ts';
 import { ports, portsWith } from '../../builder/gallery.ts';
 import { Distribution } from './distribution.ts';
 import { root } from './files.ts';
@@ -22,9 +23,13 @@ const named = (text?: string) =>
     ?.split(/\s+/)
     .filter(Boolean)
     .map((name) => ports.recipes.get(name));
-const prebuilt = named(values.ports);
-const servers = named(values.servers) ?? portsWith('server.ts');
 
-const distribution = new Distribution(destination);
-for (const name of ['backtab', 'sdk', ...servers.map((server) => server.name)])
-  await distribution.add(name, prebuilt);
+try {
+  const prebuilt = named(values.ports);
+  const servers = (named(values.servers) ?? portsWith('server.ts')).map(({ name }) => name);
+  await new Distribution(destination).add(['backtab', 'sdk', ...servers], prebuilt);
+} catch (error) {
+  if (!(error instanceof ToolError)) throw error;
+  console.error(`backtab: ${error.message}`);
+  process.exitCode = 1;
+}

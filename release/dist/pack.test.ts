@@ -5,12 +5,12 @@ import { test, type TestContext } from 'node:test';
 import { drivers, root, runOk, temporaryDirectory } from '../../sdk/tests/support.ts';
 import { pack } from './pack.ts';
 
-function packed(
+async function packed(
   t: TestContext,
   files: Record<string, string | Buffer>,
   mode = 0o644,
   time = 1,
-): Buffer {
+): Promise<Buffer> {
   const directory = join(temporaryDirectory(t), 'package');
   mkdirSync(directory);
   const all = { 'package.json': '{"name":"a","version":"1.0.0"}', LICENSE: '', ...files };
@@ -19,18 +19,18 @@ function packed(
     utimesSync(join(directory, name), time, time);
   }
   const destination = join(directory, '..');
-  return readFileSync(join(destination, pack(directory, destination)));
+  return readFileSync(join(destination, await pack(directory, destination)));
 }
 
-test('a package depends neither on its directory nor on the times and modes of its files', (t) => {
-  assert.ok(packed(t, {}, 0o600, 1).equals(packed(t, {}, 0o664, 2e9)));
+test('a package depends neither on its directory nor on the times and modes of its files', async (t) => {
+  assert.ok((await packed(t, {}, 0o600, 1)).equals(await packed(t, {}, 0o664, 2e9)));
 });
 
-test('a package is refused that names the checkout, or would not arrive whole', (t) => {
-  assert.throws(() => packed(t, { 'a.pc': `prefix=${root}/build` }), /contains the path/);
-  assert.throws(() => packed(t, { 'a.h': '', 'A.h': '' }), /one file on macOS and Windows/);
-  assert.throws(() => packed(t, { 'aux.h': '' }), /Windows does not allow/);
-  assert.throws(() => packed(t, { 'a.orig': '' }), /npm has left a\.orig out/);
+test('a package is refused that names the checkout, or would not arrive whole', async (t) => {
+  await assert.rejects(packed(t, { 'a.pc': `prefix=${root}/build` }), /contains the path/);
+  await assert.rejects(packed(t, { 'a.h': '', 'A.h': '' }), /one file on macOS and Windows/);
+  await assert.rejects(packed(t, { 'aux.h': '' }), /Windows does not allow/);
+  await assert.rejects(packed(t, { 'a.orig': '' }), /npm has left a\.orig out/);
 });
 
 /** Links a program with a second file, which defines `int twice(int)`. */
@@ -62,7 +62,7 @@ const TRAPPING = [
 test('a package is refused that has a call which is known to trap, even if stripped', async (t) => {
   for (const [main, stub, ...flags] of TRAPPING) {
     const program = await linked(t, main, ['-s', ...flags]);
-    assert.throws(() => packed(t, { program }), stub);
+    await assert.rejects(packed(t, { program }), stub);
     assert.ok(!program.includes('__original_main'));
   }
 });
@@ -71,5 +71,5 @@ test('an adapted call, a weak function and the name of a stub in data are packed
   const main = `void twice(int); int dup(), puts(const char *); __attribute__((weak)) void f(void);
     int main() { if (f) f(); twice(dup(puts("signature_mismatch:f"))); }`;
   const program = await linked(t, main, []);
-  assert.doesNotThrow(() => packed(t, { program }));
+  await assert.doesNotReject(packed(t, { program }));
 });

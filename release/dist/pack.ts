@@ -1,7 +1,7 @@
 /** Turns a directory into an npm package. */
-import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { runTool } from '../../builder/toolchain/apt.ts';
 import { nameProblem } from '../../shim/src/nodejs/host-directory/names.ts';
 import { filesBelow, root, toolchain } from './files.ts';
 import { checkCalls } from './trapping-calls.ts';
@@ -29,7 +29,7 @@ export function checkPortable(directory: string, localPaths: readonly string[]):
  *
  * @returns the name of the file that it has written to `destination`
  */
-export function pack(directory: string, destination: string): string {
+export async function pack(directory: string, destination: string): Promise<string> {
   checkPortable(directory, [root, toolchain]);
   const files = filesBelow(directory);
   checkCalls(files.map((file) => join(directory, file)));
@@ -38,11 +38,7 @@ export function pack(directory: string, destination: string): string {
     chmodSync(path, statSync(path).mode & 0o100 ? 0o755 : 0o644);
   }
   const args = ['pack', '--json', '--ignore-scripts', '--pack-destination', destination];
-  const report = execFileSync('npm', args, {
-    cwd: directory,
-    encoding: 'utf8',
-    maxBuffer: 1 << 28,
-  });
+  const report = await runTool('npm', args, directory);
   // cast: what `npm pack --json` prints, by its documentation.
   const [packed] = JSON.parse(report) as [{ filename: string; files: { path: string }[] }];
   // npm leaves out symbolic links and some names, without a word.

@@ -1,10 +1,10 @@
 /** The package `@backtab/sdk`: all of a toolchain but LLVM. builder/toolchain/prebuilt.ts installs it. */
-import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bundle, forTool } from '../bundling/bundle.ts';
 import type { Recipe } from '../../builder/ports/recipe.ts';
 import { sdkName } from '../../builder/toolchain/sdk-package.ts';
+import { runVisibly } from './commands.ts';
 import { copyFile, digestOf, filesBelow, root, toolchain, writeManifest } from './files.ts';
 import { versionFields } from './manifest.ts';
 import { stagePorts } from './ports.ts';
@@ -48,7 +48,7 @@ async function buildDriver(): Promise<string> {
   const entry = await openStore().entry('driver-wasm', key, (directory) => {
     console.error('backtab: building the compiler driver as WebAssembly');
     const module = join(directory, 'driver.wasm');
-    execFileSync(join(root, 'sdk/driver/build-wasm.sh'), [module], { stdio: 'inherit' });
+    return runVisibly(join(root, 'sdk/driver/build-wasm.sh'), [module]);
   });
   return join(entry, 'driver.wasm');
 }

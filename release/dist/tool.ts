@@ -1,16 +1,13 @@
 /** The package `backtab`: the runtime and the command-line tool. */
-import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runTool } from '../../builder/toolchain/apt.ts';
 import { copyFile, readManifest, root, toolchain, writeManifest } from './files.ts';
 import { versionFields } from './manifest.ts';
 
 /** Fills a directory with what the checkout's package.json lists, which has to be built. */
-export function stageTool(directory: string): void {
-  const listing = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
-    cwd: root,
-    encoding: 'utf8',
-  });
+export async function stageTool(directory: string): Promise<void> {
+  const listing = await runTool('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], root);
   // cast: what `npm pack --json` prints, by its documentation.
   const [{ files }] = JSON.parse(listing) as [{ files: { path: string }[] }];
   for (const { path } of files) {

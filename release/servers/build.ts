@@ -1,9 +1,9 @@
 /** Writes the servers' packages. Their declarations and notices take long, and come from the store. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { root, toolchain } from '../../builder/checkout.ts';
+import { root } from '../../builder/checkout.ts';
 import { digest, digestOfPath } from '../../builder/digest.ts';
-import { installTools, ports, portsWith } from '../../builder/gallery.ts';
+import { installTools, portsWith } from '../../builder/gallery.ts';
 import { copyFiles } from '../../builder/ports/files.ts';
 import type { Recipe } from '../../builder/ports/recipe.ts';
 import { openStore } from '../../builder/store.ts';
@@ -14,35 +14,19 @@ const digestsOf = (paths: string): string[] =>
   paths.split(' ').map((path) => digestOfPath(join(root, path), /\.test\.ts$/));
 
 /** A folder for each server, since one run of the compiler makes all. */
-function declarations(): Promise<string> {
+export function declarations(): Promise<string> {
   const inputs = digestsOf('shim/src ports release/servers tsconfig.json package-lock.json');
   return openStore().entry('declarations', digest(...inputs), (directory) => {
     const servers = portsWith('server.ts');
     for (const { name } of servers) mkdirSync(join(directory, name));
-    stageTypes(directory, servers);
+    return stageTypes(directory, servers);
   });
-}
-
-async function notices(server: Recipe, upstreams: readonly Recipe[]): Promise<string> {
-  const inputs = [
-    ...digestsOf('release/servers release/dist LICENSE package.json package-lock.json'),
-    ...['versions', 'sysroot/share/licenses'].map((path) => digestOfPath(join(toolchain, path))),
-  ];
-  for (const each of [server, ...upstreams]) {
-    // A recipe may take its description from that of another port.
-    const { name, title, example, license, licenseFiles, code, folder } = each;
-    const description = JSON.stringify([name, title, example, license, licenseFiles, code]);
-    inputs.push(description, await ports.key(each), digestOfPath(folder, /\.ts$/));
-  }
-  return await openStore().entry('notices', digest(...inputs), (directory) =>
-    stageNotices(server, upstreams, directory),
-  );
 }
 
 /** Builds a server, and replaces a directory by its package `@backtab/NAME`. */
 export async function stageServer(server: Recipe, directory: string): Promise<void> {
   await installTools([server]);
   const upstreams = await stageCode(server, directory);
-  copyFiles(await notices(server, upstreams), directory);
+  await stageNotices(server, upstreams, directory);
   copyFiles(join(await declarations(), server.name), directory);
 }

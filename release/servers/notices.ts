@@ -12,7 +12,9 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { digest } from '../../builder/digest.ts';
 import type { Recipe } from '../../builder/ports/recipe.ts';
+import { openStore } from '../../builder/store.ts';
 import { root, toolchain } from '../dist/files.ts';
 import { ports } from '../../builder/gallery.ts';
 import { checkLinkedLicenses } from './licenses.ts';
@@ -64,8 +66,7 @@ export async function describeSource(recipe: Recipe): Promise<SourceRecord> {
   };
 }
 
-/** A port's license files, and each different license that the comments of its code state. */
-export async function noticesOf(recipe: Recipe): Promise<string> {
+async function collectNotices(recipe: Recipe): Promise<string> {
   const title = `${recipe.title} ${(await describeSource(recipe)).version}`;
   const sources = mkdtempSync(join(tmpdir(), 'backtab-notices-'));
   try {
@@ -87,6 +88,21 @@ export async function noticesOf(recipe: Recipe): Promise<string> {
   } finally {
     rmSync(sources, { recursive: true });
   }
+}
+
+/** A port's license files, and each different license that the comments of its code state. */
+export async function noticesOf(recipe: Recipe): Promise<string> {
+  const { title, licenseFiles, code, patches } = recipe;
+  const files = (await ports.sourceFiles(recipe)).map(({ file, sha256 }) => [file, sha256]);
+  const key = digest(
+    JSON.stringify([title, licenseFiles, code, patches, files]),
+    readFileSync(import.meta.filename),
+    readFileSync(join(root, 'builder/toolchain/patches.ts')),
+  );
+  const entry = await openStore().entry('notices', key, async (directory) =>
+    writeFileSync(join(directory, 'text'), await collectNotices(recipe)),
+  );
+  return readText(entry, 'text');
 }
 
 /** The notices that ports/shared/python-rust.sh has collected. Many crates are in several ports. */

@@ -1,6 +1,5 @@
 /** Writes the part of a server's package that runs: its manifest, code, types and programs. */
 import { isUtf8 } from 'node:buffer';
-import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, posix } from 'node:path';
@@ -22,6 +21,7 @@ import {
   nodeScript,
   writeRequireEntry,
 } from '../bundling/node-bundle.ts';
+import { runVisibly } from '../dist/commands.ts';
 import { versionFields } from '../dist/manifest.ts';
 import { checkCalls } from '../dist/trapping-calls.ts';
 import { describeSource } from './notices.ts';
@@ -235,13 +235,11 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
 }
 
 /** Adds the declarations to the packages in the folders of a directory. */
-export function stageTypes(directory: string, servers: readonly Recipe[]): void {
+export async function stageTypes(directory: string, servers: readonly Recipe[]): Promise<void> {
   const emitted = mkdtempSync(join(tmpdir(), 'backtab-types-'));
   try {
     const tsc = join(root, 'node_modules/typescript/bin/tsc');
-    execFileSync(process.execPath, [tsc, '-p', import.meta.dirname, '--outDir', emitted], {
-      stdio: 'inherit',
-    });
+    await runVisibly(process.execPath, [tsc, '-p', import.meta.dirname, '--outDir', emitted]);
     for (const { name } of servers) {
       // The declarations of the entry, and of all that they import, in one flat directory.
       const modules = new Map([[`ports/${name}/server`, 'index']]);

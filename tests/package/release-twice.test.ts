@@ -17,6 +17,6 @@ test('a second run writes the same bytes', async (t) => {
 
   // The store has spared the second run the packing itself.
   await runOk('tar', ['-xmf', tarballName('backtab')], { cwd: second });
-  const file = pack(join(second, 'package'), second);
+  const file = await pack(join(second, 'package'), second);
   assert.equal(digestOfPath(join(second, file)), digestOfPath(join(first, file)));
 });

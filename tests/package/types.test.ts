@@ -26,10 +26,10 @@ const kinds = [
   },
 ];
 
-before(() => {
+before(async () => {
   const servers = portsWith('server.ts');
   for (const { name } of servers) mkdirSync(join(directory, name));
-  stageTypes(directory, servers);
+  await stageTypes(directory, servers);
   mkdirSync(join(directory, 'node_modules'));
   symlinkSync(root, join(directory, 'node_modules/backtab'));
   symlinkSync(join(root, 'node_modules/@types'), join(directory, 'node_modules/@types'));
