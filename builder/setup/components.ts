@@ -13,10 +13,11 @@ import {
   installDebianRust,
   unpackClosure,
 } from '../toolchain/closures.ts';
-import { lock } from '../toolchain/debian.ts';
+import { hasSubstituted, lock } from '../toolchain/debian.ts';
 import { debianLlvm } from '../toolchain/from-source.ts';
 import { oldestLlvm } from '../toolchain/llvm.ts';
 import type { Component } from '../toolchain/setup.ts';
+import { snapshotArchive } from '../toolchain/snapshots.ts';
 import { say, textOf, type Steps } from '../toolchain/steps.ts';
 import { downloadLlvm } from '../toolchain/sysroot.ts';
 import { absent, hasCommand, requirePackageLists } from '../toolchain/system-packages.ts';
@@ -27,12 +28,15 @@ type Step<T = void> = (steps: Steps) => Promise<T>;
 function downloaded(part: string, what: string, fill: Step<unknown>): Step {
   return async (steps) => {
     const [stamp, key] = [steps.path('stamps', part), digest(JSON.stringify(lock))];
-    if (textOf(stamp) === key && fs.existsSync(steps.path(part))) return;
+    // After a substitute, the stamp names the archive that was asked. Another may have the tested file.
+    const [installed, asked] = textOf(stamp).split('\n');
+    const isBest = asked === undefined || asked === (snapshotArchive() ?? asked);
+    if (installed === key && isBest && fs.existsSync(steps.path(part))) return;
     say(`downloading ${what}`);
     await steps.once(requirePackageLists);
     await fill(steps);
     steps.commit(part);
-    fs.writeFileSync(stamp, key);
+    fs.writeFileSync(stamp, hasSubstituted() ? `${key}\n${snapshotArchive() ?? ''}` : key);
   };
 }
 
@@ -97,14 +101,11 @@ async function fromConda(steps: Steps, part: string, packages: string): Promise<
 
 const llhttpFiles = 'api.c http.c llhttp.c llhttp.h';
 
-/** Its C sources are a package of sid, and part of one for Node.js in Debian 12. */
+/** Only sid has this version of its C sources. */
 async function fetchLlhttp(steps: Steps): Promise<void> {
   const names = llhttpFiles.split(' ').map((name) => `*/${name}`);
   const flat = ['--transform=s|.*/||', '--wildcards', ...names];
-  const older = { name: 'node-llhttp', release: 'bookworm', isBinary: true };
-  await steps
-    .fetchSid('libllhttp-source', 'llhttp', flat)
-    .catch(() => steps.fetch('llhttp', older, flat));
+  await steps.fetchSid('libllhttp-source', 'llhttp', flat);
 }
 
 const fetchMbedtls = (steps: Steps) =>

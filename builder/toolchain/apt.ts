@@ -3,7 +3,7 @@
  * signatures and knows the machine's mirror and proxy.
  */
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { isExecutable, outputOf } from '../executables.ts';
@@ -19,8 +19,13 @@ const updated = new Set<string>();
 export const hasApt = (): boolean => thisPlatform().commandPlaces('apt-get').some(isExecutable);
 
 /** Runs a program, and resolves to its output. @throws ToolError with what it said if it fails */
-export function runTool(program: string, args: readonly string[], cwd?: string): Promise<string> {
-  const options = { cwd, env: { ...process.env, LC_ALL: 'C' }, maxBuffer: Infinity };
+export function runTool(
+  program: string,
+  args: readonly string[],
+  cwd?: string,
+  signal?: AbortSignal,
+): Promise<string> {
+  const options = { cwd, signal, env: { ...process.env, LC_ALL: 'C' }, maxBuffer: Infinity };
   return new Promise((done, fail) => {
     execFile(program, args, options, (error, stdout, stderr) => {
       if (error === null) done(stdout);
@@ -29,15 +34,52 @@ export function runTool(program: string, args: readonly string[], cwd?: string):
   });
 }
 
-const answers = new Map<string, string>();
+/** A field of a paragraph in Debian's control format, or the empty string. */
+export const fieldOf = (stanza: string, key: string): string =>
+  new RegExp(`^${key}: (.*)`, 'm').exec(stanza)?.[1] ?? '';
 
-/** A line in `format` for each of Debian's lists that the system's apt has. */
-function systemLists(format: string, ...filters: string[]): string[] {
-  const query = ['--format', format, 'Created-By: Packages', 'Origin: Debian', ...filters];
-  // Without its binary cache, as in containers, apt takes a second to answer.
-  const answer = answers.get(query.join()) ?? outputOf(['apt-get', 'indextargets', ...query]);
-  if (answer) answers.set(query.join(), answer);
-  return [...new Set(answer?.match(/.+/g))].sort();
+interface SystemList {
+  readonly url: string;
+  readonly component: string;
+  /** The text of its Release file. */
+  readonly release: string;
+}
+
+let knownLists: SystemList[] = [];
+
+/** Debian's lists that the system's apt has. */
+function systemLists(): SystemList[] {
+  if (knownLists.length > 0) return knownLists;
+  // For the fields of Release files apt would index all packages, which takes a second in containers.
+  const query = ['--no-release-info', '--format', '$(REPO_URI)|$(COMPONENT)|$(FILENAME)'];
+  const answer = outputOf(['apt-get', 'indextargets', ...query, 'Created-By: Packages']) ?? '';
+  const lines = answer.split('\n').sort();
+  knownLists = lines.flatMap((line) => {
+    const [, url = '', component = '', prefix] = /^(.*)\|(.*)\|(.*_dists_[^_]+_)/.exec(line) ?? [];
+    const file = prefix && [`${prefix}InRelease`, `${prefix}Release`].find(existsSync);
+    const release = file ? readFileSync(file, 'utf8') : '';
+    return fieldOf(release, 'Origin') === 'Debian' ? [{ url, component, release }] : [];
+  });
+  return knownLists;
+}
+
+const systemList = (label: string): SystemList | undefined =>
+  systemLists().find(({ release }) => fieldOf(release, 'Label') === label);
+
+/** apt's template for the URL of a snapshot of Debian, or `no`. Debian 12 has none by default. */
+export function aptSnapshots(): string | undefined {
+  const scope = 'Acquire::Snapshots::URI';
+  const dump = outputOf(['apt-config', 'dump', scope]) ?? '';
+  const setting = (name: string) => new RegExp(`^${scope}::${name} "(.+)";`, 'im').exec(dump)?.[1];
+  const list = systemList('Debian');
+  const host = /\/\/(?:.*@)?([\w.-]+)/.exec(
+    process.env['BACKTAB_DEBIAN_MIRROR'] || (list?.url ?? ''),
+  )?.[1];
+  return [
+    ...['Override::Label::Debian', 'Override::Origin::Debian'].map(setting),
+    fieldOf(list?.release ?? '', 'Snapshots'),
+    ...['Label::Debian', 'Origin::Debian', `Host::${host ?? ''}`].map(setting),
+  ].find(Boolean);
 }
 
 /**
@@ -47,7 +89,7 @@ function systemLists(format: string, ...filters: string[]): string[] {
  */
 export function debianMirror(isSecurity = false): string {
   const named = process.env['BACKTAB_DEBIAN_MIRROR'] || undefined;
-  const system = (label: string) => systemLists('$(REPO_URI)', `Label: ${label}`)[0];
+  const system = (label: string) => systemList(label)?.url;
   if (isSecurity) {
     const own = named === undefined ? system('Debian-Security') : undefined;
     return own?.replace(/\/+$/, '') ?? `${debianMirror()}-security`;
@@ -105,10 +147,12 @@ export async function aptOptions(
     if (updated.has(state)) return;
     const suites =
       release === 'installed'
-        ? systemLists('$(REPO_URI) $(CODENAME) $(COMPONENT)')
+        ? systemLists().map(
+            (each) => `${each.url} ${fieldOf(each.release, 'Codename')} ${each.component}`,
+          )
         : [`${debianMirror(release.endsWith('-security'))} ${release} main`];
     const key = encodeURI(await keyringIn(state));
-    const lines = suites.map((suite) => `${type} [signed-by=${key}] ${suite}\n`);
+    const lines = [...new Set(suites)].map((suite) => `${type} [signed-by=${key}] ${suite}\n`);
     writeFileSync(join(state, 'sources.list'), lines.join(''));
     // By default apt only warns of a mirror that does not answer, and indexes the lists for seconds.
     const update = ['-o', 'APT::Update::Error-Mode=any', '-o', 'pkgCacheFile::Generate=false'];

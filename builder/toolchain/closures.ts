@@ -1,10 +1,11 @@
 /** Unpacks groups of Debian's binary packages, such as Rust with its libraries. */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { machine } from 'node:os';
+import { availableParallelism, machine } from 'node:os';
 import { join } from 'node:path';
 import { digest } from '../digest.ts';
 import { openStore } from '../store.ts';
 import { runTool } from './apt.ts';
+import { mapConcurrently } from './concurrently.ts';
 import { downloadAll, unpack, type DebianRequest } from './debian.ts';
 
 /** Packages, separated by spaces, and those of their dependencies whose names match. */
@@ -21,9 +22,9 @@ export function closure(
 export async function unpackClosure(request: DebianRequest, directory: string): Promise<void> {
   const files = await downloadAll(request);
   const key = digest(...files.map(({ sha256 }) => sha256));
-  const entry = await openStore().entry('closures', key, async (draft) => {
-    for (const { path } of files) await unpack(path, draft);
-  });
+  const entry = await openStore().entry('closures', key, (draft) =>
+    mapConcurrently(files, availableParallelism() + 1, ({ path }) => unpack(path, draft)),
+  );
   // Hard links work only within one file system.
   const copy = ['--archive', '--remove-destination', `${entry}/.`, directory];
   await runTool('cp', ['--link', ...copy]).catch(() => runTool('cp', copy));

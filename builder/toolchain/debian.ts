@@ -1,21 +1,16 @@
 /** Downloads from Debian the files that sources.lock.json names, and unpacks them. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { digest } from '../digest.ts';
 import { messageOf, ToolError } from '../errors.ts';
 import lockFile from '../sources.lock.json' with { type: 'json' };
 import { openStore } from '../store.ts';
 import { runTool } from './apt.ts';
-import {
-  closureOf,
-  isDropped,
-  machine,
-  save,
-  versionsOf,
-  type Checksums,
-  type DebianFile,
-} from './mirror.ts';
+import { mapConcurrently } from './concurrently.ts';
+import { hasOlderUpstream } from './debian-version.ts';
+import { closureOf, machine, save, versionsOf, type Checksums, type DebianFile } from './mirror.ts';
+import { LostFile } from './snapshots.ts';
 
 export type { DebianFile };
 
@@ -61,36 +56,40 @@ export function testedFiles(request: DebianRequest): Checksums | undefined {
   return Object.keys(locked ?? {}).some((path) => foreign.test(path)) ? undefined : locked;
 }
 
-/** Resolves to the files, or to the name of the first one that the mirror lacks. */
-async function saveAll(checksums: Checksums): Promise<DebianFile[] | string> {
-  const files = [];
-  for (const [path, sha256] of Object.entries(checksums)) {
-    try {
-      files.push(await save(path, sha256));
-    } catch (error) {
-      if (isDropped(error)) return basename(path);
+const CONNECTIONS = 6;
+
+/** Resolves to the files, or to the first one that is not served. */
+function saveAll(checksums: Checksums, isTested = false): Promise<DebianFile[] | LostFile> {
+  const saveOne = ([path, sha256]: [string, string]) => save(path, sha256, isTested);
+  return mapConcurrently(Object.entries(checksums), CONNECTIONS, saveOne).catch(
+    (error: unknown) => {
+      if (error instanceof LostFile) return error;
       throw error;
-    }
-  }
-  return files;
+    },
+  );
+}
+
+/** Whether a package's files are of an older upstream version than the tested ones. */
+function isDowngrade(request: DebianRequest, files: Checksums): boolean {
+  const [[file = ''], [tested]] = [Object.keys(files), Object.keys(testedFiles(request) ?? {})];
+  return !request.closure && tested !== undefined && hasOlderUpstream(file, tested);
 }
 
 /** Downloads the newest version of which the mirror has the files. */
 export async function currentFiles(request: DebianRequest): Promise<Checksums> {
   const { name, release, isBinary = false, closure } = request;
-  const versions = closure
+  const listed = closure
     ? [await closureOf(closure.packages, release, closure.pattern)]
     : await versionsOf(name, release, isBinary);
-  if (versions.length === 0) throw new UnknownPackage(`Debian ${release} has no package ${name}`);
+  if (listed.length === 0) throw new UnknownPackage(`Debian ${release} has no package ${name}`);
   // Debian lists old upstream versions for as long as a binary package contains one.
-  const [tested] = Object.values(testedFiles(request) ?? {});
-  const oldest = versions.findLastIndex((each) => Object.values(each)[0] === tested);
-  if (oldest >= 0) versions.splice(oldest + 1);
+  const versions = listed.filter((each) => !isDowngrade(request, each));
+  if (versions.length === 0) throw new ToolError('the mirror has only older versions');
   const unpatched = versions.map((each) => Object.fromEntries(Object.entries(each).slice(0, 1)));
   for (const version of closure || isBinary ? versions : [...versions, ...unpatched]) {
     const saved = await saveAll(version);
-    if (typeof saved !== 'string') return version;
-    console.error(`backtab: the mirror lists ${saved}, but does not have it`);
+    if (Array.isArray(saved)) return version;
+    console.error(`backtab: ${saved.message}`);
   }
   throw new ToolError('the mirror has no version of it');
 }
@@ -103,30 +102,39 @@ async function substitute(request: DebianRequest, tested?: Checksums): Promise<D
       writeFileSync(join(draft, 'json'), JSON.stringify(await currentFiles(request))),
     );
     // cast: written above.
-    const saved = await saveAll(JSON.parse(readFileSync(join(note, 'json'), 'utf8')) as Checksums);
-    if (typeof saved !== 'string') return saved;
+    const files = JSON.parse(readFileSync(join(note, 'json'), 'utf8')) as Checksums;
+    const saved = !isDowngrade(request, files) && (await saveAll(files));
+    if (Array.isArray(saved)) return saved;
     rmSync(note, { recursive: true, force: true });
   }
 }
 
-const warned = new Set<string>();
+const replaced = new Set<string>();
+
+/** Whether this process has taken another file in place of a tested one. */
+export const hasSubstituted = (): boolean => replaced.size > 0;
 
 async function find(request: DebianRequest): Promise<DebianFile[]> {
   const tested = testedFiles(request);
-  const saved = tested && (await saveAll(tested));
+  const saved = tested && (await saveAll(tested, true));
   if (Array.isArray(saved)) return saved;
-  if (process.env['BACKTAB_RELEASE'] === '1') {
-    const cause = saved === undefined ? 'it is not in the lock' : `the mirror has dropped ${saved}`;
-    throw new ToolError(
-      `${cause}, and a release uses only locked files; run make lock ONLY=${lockName(request)}`,
+  const failure = (problem: string): ToolError =>
+    new ToolError(
+      saved === undefined
+        ? `it is not in the lock, and ${problem}`
+        : `the mirror has dropped ${saved.file}, and ${problem}; ${saved.message}`,
     );
-  }
-  const files = await substitute(request, tested);
+  if (process.env['BACKTAB_RELEASE'] === '1')
+    throw failure(`a release uses only locked files; run make lock ONLY=${lockName(request)}`);
+  if (saved === undefined) return substitute(request);
+  const files = await substitute(request, tested).catch((error: unknown) => {
+    throw failure(messageOf(error));
+  });
   const other = files.find(({ sha256 }) => !Object.values(tested ?? {}).includes(sha256));
-  if (saved !== undefined && !warned.has(saved)) {
-    warned.add(saved);
+  if (!replaced.has(saved.file)) {
+    replaced.add(saved.file);
     console.error(
-      `backtab: Debian has replaced ${saved} by ${(other ?? files[0])?.file ?? ''}, which is not tested`,
+      `backtab: Debian has replaced ${saved.file} by ${(other ?? files[0])?.file ?? ''}, which is not tested; ${saved.message}`,
     );
   }
   return files;
@@ -134,8 +142,8 @@ async function find(request: DebianRequest): Promise<DebianFile[]> {
 
 /**
  * Downloads binary packages, or a source package's upstream archive followed by Debian's changes. Mirrors
- * drop a file when Debian updates the package. The current one is then taken with a warning, unless
- * BACKTAB_RELEASE is 1.
+ * drop a file when Debian updates the package. It then comes from the snapshot archive. Failing that, the
+ * current one is taken with a warning, unless BACKTAB_RELEASE is 1.
  *
  * @throws ToolError if a file cannot be downloaded, or has another checksum
  */

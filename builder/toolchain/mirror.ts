@@ -1,11 +1,13 @@
 /** Asks a Debian mirror which files a package has, and gets them, with or without apt. */
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { messageOf, ToolError } from '../errors.ts';
+import { ToolError } from '../errors.ts';
 import { openStore } from '../store.ts';
-import { aptOptions, commonAptOptions, debianMirror, hasApt, runTool } from './apt.ts';
+import { aptOptions, debianMirror, fieldOf, hasApt, runTool } from './apt.ts';
+import { compareVersions, versionIn } from './debian-version.ts';
+import { LostFile, restore } from './snapshots.ts';
+import { get, isDropped, sha256Of, transfer } from './transfer.ts';
 
 /** The SHA-256 of each file of a download, by its path on the mirror. A source's upstream archive is first. */
 export type Checksums = Readonly<Record<string, string>>;
@@ -24,19 +26,6 @@ export interface DebianFile {
 /** Debian's name for this machine's processor. */
 export const machine = process.arch === 'x64' ? 'amd64' : process.arch;
 
-/** Whether an error says that the mirror lacks a file or a release. Any other failure may pass. */
-export const isDropped = (error: unknown): boolean =>
-  / 404 |does not have a Release file/.test(messageOf(error));
-
-async function get(url: string): Promise<Buffer> {
-  const response = await fetch(url).catch((error: unknown) => {
-    throw new ToolError(messageOf(error instanceof Error ? (error.cause ?? error) : error));
-  });
-  if (!response.ok)
-    throw new ToolError(`the mirror answers HTTP ${response.status} for ${basename(url)}`);
-  return Buffer.from(await response.arrayBuffer());
-}
-
 async function listsOf(suite: string, isBinary: boolean): Promise<Buffer[]> {
   if (!hasApt()) {
     const mirror = debianMirror(suite.endsWith('-security'));
@@ -45,7 +34,8 @@ async function listsOf(suite: string, isBinary: boolean): Promise<Buffer[]> {
       throw new ToolError('without apt, BACKTAB_DEBIAN_MIRROR has to be an https URL');
     }
     const list = isBinary ? `binary-${machine}/Packages` : 'source/Sources';
-    return [gunzipSync(await get(`${mirror}/dists/${suite}/main/${list}.gz`))];
+    const response = await get(`${mirror}/dists/${suite}/main/${list}.gz`);
+    return [gunzipSync(await response.arrayBuffer())];
   }
   const options = await aptOptions(suite, isBinary ? 'deb' : 'deb-src');
   const query = ['indextargets', '--no-release-info', '--format', '$(FILENAME)'];
@@ -64,6 +54,9 @@ async function releaseLists(release: string, isBinary: boolean): Promise<Buffer[
   } catch (error) {
     if (!isDropped(error)) throw error;
     if (lists.length > 0) return lists;
+    // This system's versions would be older.
+    if (['sid', 'forky'].includes(release))
+      throw new ToolError(`the mirror does not have Debian ${release}`);
     if (release === 'installed' || !hasApt()) throw error;
     console.error(
       `backtab: the mirror no longer has Debian ${release}; taking this system's version, which is not tested`,
@@ -72,9 +65,6 @@ async function releaseLists(release: string, isBinary: boolean): Promise<Buffer[
   }
   return lists;
 }
-
-const fieldOf = (stanza: string, key: string): string =>
-  new RegExp(`^${key}: (.*)`, 'm').exec(stanza)?.[1] ?? '';
 
 function checksumsOf(stanza: string, isBinary: boolean): Checksums | undefined {
   if (isBinary) return { [fieldOf(stanza, 'Filename')]: fieldOf(stanza, 'SHA256') };
@@ -105,7 +95,7 @@ export async function versionsOf(
   }
   const version = (stanza: string): string => fieldOf(stanza, 'Version');
   return stanzas
-    .sort((a, b) => version(b).localeCompare(version(a), 'en', { numeric: true }))
+    .sort((a, b) => compareVersions(version(b), version(a)))
     .map((stanza) => checksumsOf(stanza, isBinary))
     .filter((each) => each !== undefined);
 }
@@ -126,28 +116,35 @@ export async function closureOf(
   return Object.fromEntries(files.filter(([path]) => pattern.test(basename(path))));
 }
 
-async function transfer(path: string, target: string): Promise<void> {
-  const url = `${debianMirror(path.startsWith('pool/updates/'))}/${path}`;
-  const helper = [...commonAptOptions(), 'download-file', url, target];
-  if (hasApt()) await runTool('/usr/lib/apt/apt-helper', helper);
-  else writeFileSync(target, await get(url));
+/** Resolves to false if the mirror has dropped the file. */
+async function fromMirror(path: string, target: string): Promise<boolean> {
+  try {
+    await transfer(`${debianMirror(path.startsWith('pool/updates/'))}/${path}`, target);
+    return true;
+  } catch (error) {
+    if (isDropped(error)) return false;
+    throw error;
+  }
 }
 
-/** Gets a file into the store, unless it is there. */
-export async function save(path: string, sha256: string): Promise<DebianFile> {
+/**
+ * Gets a file into the store, unless it is there. A tested file may come from the snapshot archive.
+ *
+ * @throws LostFile if it is not served
+ */
+export async function save(path: string, sha256: string, isTested = true): Promise<DebianFile> {
   const file = basename(path);
   const poolPath = path.replace(/^pool\/(updates\/)?main\//, '');
   const directory = await openStore().entry('downloads', `${file}-${sha256}`, async (draft) => {
     const target = join(draft, file);
-    await transfer(path, target).catch((error: unknown) => {
-      if (!isDropped(error)) throw error;
-      // Point releases take over the files of security updates, and many are in both archives.
-      const other = path.startsWith('pool/updates/') ? 'main' : 'updates/main';
-      return transfer(`pool/${other}/${poolPath}`, target);
-    });
-    const actual = createHash('sha256').update(readFileSync(target)).digest('hex');
+    // Point releases take over the files of security updates, and many are in both archives.
+    const other = `pool/${path.startsWith('pool/updates/') ? 'main' : 'updates/main'}/${poolPath}`;
+    if (!(await fromMirror(path, target)) && !(await fromMirror(other, target))) {
+      if (isTested) return restore(path, sha256, target);
+      throw new LostFile(file, `the mirror lists ${file}, but does not have it`);
+    }
+    const actual = sha256Of(target);
     if (actual !== sha256) throw new ToolError(`${file} has the SHA-256 ${actual}, not ${sha256}`);
   });
-  const version = /_(.+?)(_|\.(orig|debian|diff)\.|$)/.exec(file)?.[1] ?? '';
-  return { path: join(directory, file), file, poolPath, version, sha256 };
+  return { path: join(directory, file), file, poolPath, version: versionIn(file), sha256 };
 }

@@ -56,7 +56,12 @@ async function startMirror(t: TestContext, withApt: boolean) {
     symlinkSync(`/usr/bin/${tool}`, join(bin, tool));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/debian`;
   const PATH = withApt ? `${bin}${delimiter}${before['PATH'] ?? ''}` : bin;
-  process.env = { PATH, BACKTAB_DEBIAN_MIRROR: url, XDG_CACHE_HOME: join(directory, 'cache') };
+  process.env = {
+    PATH,
+    BACKTAB_DEBIAN_MIRROR: url,
+    BACKTAB_DEBIAN_SNAPSHOT: 'no',
+    XDG_CACHE_HOME: join(directory, 'cache'),
+  };
   return { directory, bin, files, pins };
 }
 
