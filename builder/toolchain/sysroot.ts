@@ -10,7 +10,7 @@ import { digestOfCode } from '../source-code.ts';
 import { openStore } from '../store.ts';
 import { together } from '../together.ts';
 import { downloadAll, testedFiles } from './debian.ts';
-import type { Llvm } from './llvm.ts';
+import { oldestLlvm, type Llvm } from './llvm.ts';
 import { applyPatches } from './patches.ts';
 import { say, textOf, type Steps } from './steps.ts';
 import { requirePackageLists } from './system-packages.ts';
@@ -199,8 +199,10 @@ export async function findBuiltins(steps: Steps, llvm: Llvm): Promise<string> {
   await steps.once(requirePackageLists);
   // They depend on no version of the compiler, and Debian drops old ones.
   const flat = ['--transform=s|.*/||', '--wildcards', `*/wasi/${named}`, '*/copyright'];
-  const fetch = (v: number) => steps.fetchSid(`libclang-rt-${v}-dev-wasm32`, 'builtins', flat);
-  await fetch(major).catch(() => fetch(major + 1).catch(() => fetch(major - 1)));
+  const fetch = (v: number, release: string) =>
+    steps.fetch('builtins', { name: `libclang-rt-${v}-dev-wasm32`, release, isBinary: true }, flat);
+  const locked = () => fetch(oldestLlvm, 'trixie');
+  await (major === oldestLlvm ? locked() : fetch(major, 'sid').catch(locked));
   fs.renameSync(steps.scratch('builtins', named), steps.scratch('builtins', plain));
   steps.commit('builtins');
   return downloaded;
