@@ -130,12 +130,9 @@ HttpRequestReader::HttpRequestReader() : parser_(std::make_unique<Parser>()) {
     return 0;
   };
   llhttp_init(&parser_->state, HTTP_REQUEST, &settings);
-#if LLHTTP_VERSION_MAJOR >= 9
-  // As version 8 does by itself: what follows the last request must not cost it its answer, and a
-  // header may go on in the next line.
+  // What follows the last request must not cost it its answer, and a header may be folded.
   llhttp_set_lenient_data_after_close(&parser_->state, 1);
   llhttp_set_lenient_headers(&parser_->state, 1);
-#endif
   parser_->state.data = parser_.get();
 }
 
