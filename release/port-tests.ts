@@ -35,7 +35,11 @@ try {
   const ports = new Set(parts.flatMap((part) => part.ports ?? []));
   if (!(await succeeds(['release/prepare.ts', ...ports])))
     throw new ToolError('a port was not built; see above');
-  const own = { BACKTAB_NO_BUILD: '1', BACKTAB_SAMPLE: process.env['BACKTAB_SAMPLE'] };
+  const own = {
+    BACKTAB_NO_BUILD: '1',
+    BACKTAB_DEBIAN_SNAPSHOT: 'no',
+    BACKTAB_SAMPLE: process.env['BACKTAB_SAMPLE'],
+  };
   const failed = [];
   for (const part of parts) {
     const args = ['--disable-warning=ExperimentalWarning', '--test', ...part.files];

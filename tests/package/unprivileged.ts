@@ -36,6 +36,7 @@ export class UnprivilegedProject extends Project {
       `HOME=${this.home}`,
       `PATH=${this.#path.join(':')}`,
       'GOPROXY=off',
+      'BACKTAB_DEBIAN_SNAPSHOT=no',
       ...(isRoot ? user : []),
     ];
     const command = [join(this.directory, 'node_modules/.bin/backtab'), ...words.split(' ')];

@@ -27,6 +27,7 @@ function executeTests(part: Part, command: string[], env?: NodeJS.ProcessEnv): P
   return execute(['tini', '-s', '-g', '--', ...command], {
     env: {
       BACKTAB_NO_BUILD: '1',
+      BACKTAB_DEBIAN_SNAPSHOT: 'no',
       BACKTAB_PORTS: part.ports?.join(' ') ?? '',
       PATH: [...(part.path ?? []), process.env['PATH']].join(delimiter),
       ...part.env,

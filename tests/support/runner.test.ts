@@ -19,7 +19,12 @@ async function runIn(cwd: string, chosen: Part[], hooks = '{}'): Promise<Run> {
     import { printSummary } from '${import.meta.resolve('./summary.ts')}';
     process.exitCode = printSummary(await runParts(${JSON.stringify(chosen)}, ${hooks})) ? 0 : 1;`;
   // With the first variable, Node.js would take the inner run for a part of this one.
-  const env = { NODE_TEST_CONTEXT: undefined, BACKTAB_NO_BUILD: undefined, BACKTAB_TEST_JOBS: '2' };
+  const env = {
+    NODE_TEST_CONTEXT: undefined,
+    BACKTAB_NO_BUILD: undefined,
+    BACKTAB_DEBIAN_SNAPSHOT: undefined,
+    BACKTAB_TEST_JOBS: '2',
+  };
   const command = [process.execPath, '--input-type=module', '-e', script];
   const { status } = await run('sh', ['-c', '"$@" >log 2>&1', 'sh', ...command], { cwd, env });
   const log = readFileSync(join(cwd, 'log'), 'utf8');
@@ -112,6 +117,7 @@ test('builds come before all tests, and one that fails stops only its parts', as
   const source = `test('built', () => {
     assert.equal(fs.readFileSync('built', 'utf8'), 'once\\n');
     assert.equal(process.env.BACKTAB_NO_BUILD, '1');
+    assert.equal(process.env.BACKTAB_DEBIAN_SNAPSHOT, 'no');
   });`;
   const { summary } = await runIn(cwd, [
     nodePart(t, 'first', source),
