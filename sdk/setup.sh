@@ -38,6 +38,7 @@
 #   WASI_SDK_PATH          the same for a wasi-sdk, 33 or newer
 #   BACKTAB_TOOLCHAIN      another directory in place of .toolchain
 #   BACKTAB_DEBIAN_MIRROR  the URL of a Debian mirror, on a system whose apt has none
+#   BACKTAB_DEBIAN_SNAPSHOT  the same for Debian's snapshot archive, which has the files that mirrors drop
 
 # Set-up is written in TypeScript. This script only gets a Node.js that can run it.
 set -euo pipefail
@@ -68,6 +69,15 @@ download_node() {
   package=node-linux-$(node -p process.arch)
   install_with npm 'npm (60 MB)' install --ignore-scripts --no-audit --no-fund "$package@$version"
   ln -s "node_modules/$package/bin" "$toolchain/node/bin"
+  # That build needs a library that a minimal system lacks.
+  [[ $("$toolchain/node/bin/node" --version 2>&1) == *libatomic.so* ]] || return 0
+  say 'installing the Debian package libatomic1'
+  {
+    apt-get -qq update || true
+    apt-get -qq -y -o DPkg::Lock::Timeout=600 install libatomic1
+  } >"$toolchain/setup.log" 2>&1 && return
+  say "Node.js $version needs libatomic.so.1; as root run: apt-get install libatomic1"
+  return 1
 }
 
 node=$root/node_modules/.bin/node
