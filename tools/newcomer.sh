@@ -6,9 +6,14 @@
 # without a display. Takes root, 6 GB of disk and a quarter of an hour, and leaves nothing behind.
 # With TEST=1 it runs the tests there, too.
 #
+# With WORKFLOW=1 it runs the hosted workflow's first job instead, on the Debian 12 of its container.
+# STORE=DIRECTORY is mounted as the cache that the job restores, and is written to.
+#
 # Mounts and processes live in namespaces of their own, so they end with the script whatever ends it.
 set -euo pipefail
 release=${1:-trixie}
+extras=('--include=ca-certificates,git,make')
+[ -z "${WORKFLOW-}" ] || release=bookworm extras=()
 root=$(dirname "$(dirname "$(readlink -f "$0")")")
 
 fail() {
@@ -18,6 +23,7 @@ fail() {
 
 if [ -z "${BACKTAB_NEWCOMER-}" ]; then
   [ "$(id -u)" = 0 ] || fail "only root can install a system in a directory; run it as root"
+  [ -d "${STORE:-/}" ] || fail "STORE is $STORE, which is not a directory"
   "$root/sdk/setup.sh" newcomer
   directory=$(mktemp -d /var/tmp/backtab-newcomer.XXXXXX)
   trap 'rm -rf --one-file-system "$directory"' EXIT
@@ -43,7 +49,7 @@ echo "newcomer: installing Debian $release (150 MB)"
 # Nobody needs this system after a power loss, and waiting for the disk takes half of the time.
 mkdir -p "$directory/etc/dpkg/dpkg.cfg.d"
 echo force-unsafe-io >"$directory/etc/dpkg/dpkg.cfg.d/unsafe-io"
-if ! debootstrap --variant=minbase --include=ca-certificates,git,make "$release" "$directory" \
+if ! debootstrap --variant=minbase "${extras[@]}" "$release" "$directory" \
   "$mirror" >"$directory/install.log" 2>&1; then
   fail "debootstrap could not install $release: $(tail -n 1 "$directory/install.log")"
 fi
@@ -61,8 +67,53 @@ mount --rbind /sys "$directory/sys"
 # The network is this machine's: its resolver, its proxy, the authorities that it trusts, and how old
 # the lists of its mirror may be.
 cp -L /etc/resolv.conf /etc/hosts "$directory/etc/"
-cp -L /etc/ssl/certs/ca-certificates.crt "$directory/etc/ssl/certs/"
+# Installing ca-certificates overwrites the first of these.
+authorities=/etc/ssl/machine.crt
+for copy in /etc/ssl/certs/ca-certificates.crt $authorities; do
+  install -D -m 644 /etc/ssl/certs/ca-certificates.crt "$directory$copy"
+done
 apt-config dump | grep -iE '^Acquire::.*(proxy|valid)' >"$directory/etc/apt/apt.conf.d/90machine" || true
+
+# People's directories have spaces in their names.
+checkout='/srv/my projects/backtab'
+# Not by chroot, in which the tests could make no namespaces.
+as_newcomer() {
+  unshare --mount sh -ec 'cd "$0"; pivot_root . mnt; exec "$@"' "$directory" \
+    /usr/bin/env -i "--chdir=$checkout" HOME=/root LANG=C.UTF-8 BACKTAB_DEBIAN_SNAPSHOT=no \
+    PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin SSL_CERT_FILE=$authorities \
+    NODE_EXTRA_CA_CERTS=$authorities "npm_config_registry=$(npm config get registry)" "$@"
+}
+TIMEFORMAT='newcomer: that took %R s and %U + %S s of processor time'
+
+# Prints the script of each `run` step of the workflow's first job, followed by a zero byte.
+workflow_scripts() {
+  awk '/^    steps:/ && jobs++ { exit }
+    block && /^(          |$)/ { print substr($0, 11); next }
+    block { printf "%c", 0; block = 0 }
+    sub(/^      [- ] run: /, "") { if ($0 == "|") block = 1; else printf "%s%c", $0, 0 }
+    END { if (block) printf "%c", 0 }' "$directory$checkout/.github/workflows/ci.yml"
+}
+
+if [ -n "${WORKFLOW-}" ]; then
+  # The container's image has no package lists. The rest stands in for the job's actions.
+  find "$directory/var/lib/apt/lists" -type f -delete
+  checkout=/__w/backtab/backtab
+  git clone --quiet --depth 1 "file://$root" "$directory$checkout"
+  # This package has the official binary. conda-forge's build would bring its own libraries.
+  node=node-linux-$(node -p process.arch)@$(sed -n 's/^version=//p' "$root/sdk/setup.sh")
+  npm install --global --prefix "$directory/usr/local" --ignore-scripts --no-audit --no-fund \
+    "$node" npm@11.6.2 >"$directory/install.log" 2>&1 ||
+    fail "npm could not install Node.js: $(tail -n 1 "$directory/install.log")"
+  [ -z "${STORE-}" ] || mount --bind --mkdir "$STORE" "$directory/root/.cache/backtab/store"
+  mapfile -d '' scripts < <(workflow_scripts)
+  ((${#scripts[@]} > 0)) || fail "the workflow's first job has no run steps"
+  for script in "${scripts[@]}"; do
+    echo "newcomer: running $script"
+    time as_newcomer env -u LANG CI=true GITHUB_WORKSPACE=$checkout \
+      "BACKTAB_STORE_GB=${BACKTAB_STORE_GB-}" sh -ec "$script" </dev/null
+  done
+  exit
+fi
 
 # The oldest Node.js that the project supports, or else Debian's, which is too old in Debian 12.
 if command -v micromamba >/dev/null; then
@@ -78,18 +129,8 @@ else
     fail "apt-get could not install Node.js: $(tail -n 1 "$directory/install.log")"
 fi
 
-# People's directories have spaces in their names.
-checkout='/srv/my projects/backtab'
 git clone --quiet "file://$root" "$directory$checkout"
-# Not by chroot, in which the tests could make no namespaces.
-as_newcomer() {
-  unshare --mount sh -ec 'cd "$0"; pivot_root . mnt; exec "$@"' "$directory" \
-    /usr/bin/env -i "--chdir=$checkout" HOME=/root LANG=C.UTF-8 \
-    PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt \
-    NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt "npm_config_registry=$(npm config get registry)" "$@"
-}
 echo "newcomer: running make demo at $(git -C "$root" log -1 --format=%h)"
-TIMEFORMAT='newcomer: that took %R s and %U + %S s of processor time'
 time as_newcomer make demo HEADLESS=1
 echo "newcomer: building the programs of the demo's other pages"
 as_newcomer make site

@@ -20,11 +20,13 @@ jobs:
     env:
       # Firefox refuses to run as root in another user's home, which the runner's is.
       HOME: /root
+      # CI puts no load on Debian's snapshot archive.
+      BACKTAB_DEBIAN_SNAPSHOT: 'no'
     steps:
-      - name: Install what the checkout and the cache need
+      - name: Install what the checkout, Node.js and the cache need
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates git make xz-utils zstd
+          apt-get install --yes --no-install-recommends ca-certificates git libatomic1 make xz-utils zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
@@ -41,7 +43,7 @@ jobs:
             ~/.cache/go-build
           key: store-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: store-
-      - run: make test
+      - run: .ci/run
       - run: make dist SERVERS=redis PORTS=
       - uses: actions/cache/save@v4
         if: ${{ !cancelled() }}
