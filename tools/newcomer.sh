@@ -35,6 +35,8 @@ if [ -z "${BACKTAB_NEWCOMER-}" ]; then
   exit
 fi
 directory=$BACKTAB_NEWCOMER
+# apt and some tests run as other users.
+chmod 755 "$directory"
 
 # The mirrors are those of this system's apt.
 mirror_of() {
