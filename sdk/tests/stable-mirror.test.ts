@@ -7,7 +7,7 @@ import { toolchain } from '../../builder/checkout.ts';
 import { openStore } from '../../builder/store.ts';
 import { downloadAll, hasSubstituted } from '../../builder/toolchain/debian.ts';
 import { sysrootSources } from '../../builder/toolchain/sysroot.ts';
-import { variants } from '../../tests/support/settings.ts';
+import { longOnly, variants } from '../../tests/support/settings.ts';
 import { DebianServer } from './debian-server.ts';
 import { root, run, temporaryDirectory } from './support.ts';
 
@@ -60,7 +60,7 @@ test("the demo's set-up on a mirror without sid", async (t) => {
       assert.ok(!existsSync(join(fresh, part)));
   });
 
-  const skip = hasSubstituted() && 'this checkout is not built from the locked files';
+  const skip = hasSubstituted() ? 'this checkout has substitutes for locked files' : longOnly.skip;
   await t.test('makes the tested toolchain from the archive', { skip }, async () => {
     // The sysroot appears only once the downloads have begun. Its key has their checksums.
     server.intercept = (path) => {
