@@ -9,7 +9,7 @@ const realWorld = [
   'host/{real-host,locks,microtask,machine-id,machine-secret}.ts',
   'worker/main.ts',
   'sim/{engine,watchdog}.ts',
-  'nodejs/{globals,real-timers,origin,thread-platform,code-cache,worker,worker-loader,engine,native}.ts',
+  'nodejs/{globals,real-timers,origin,thread-platform,code-cache,worker,worker-loader,engine,native,exit}.ts',
   // What talks to real clients and servers, beside the node.
   'service-worker/**',
   'nodejs/{outside,publish}/**',

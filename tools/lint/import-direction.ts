@@ -39,6 +39,9 @@ const entryPoints = Object.values(manifest.exports).flatMap((entry) =>
     : entry.types.replace(/^.*\/types\/(.*)\.d\.ts$/, 'shim/src/$1.ts'),
 );
 
+/** Every process needs this file, and an entry point would load the whole runtime with it. */
+const EXIT = 'shim/src/nodejs/exit.ts';
+
 /** Matching globs is slow, and most files are imported many times. */
 const parts = new Map<string, string>();
 
@@ -59,7 +62,7 @@ function problemOf(file: string, imported: string): string | undefined {
   const targets = allowed[from] ?? [];
   if (targets.includes(to)) return undefined;
   if (to === 'shim' && targets.includes('exports'))
-    return entryPoints.includes(imported)
+    return entryPoints.includes(imported) || imported === EXIT
       ? undefined
       : 'Import one of the entry points in package.json';
   if (to === 'shim' && from === 'ports') return 'Import backtab or backtab/server by name';
