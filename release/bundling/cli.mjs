@@ -10,6 +10,7 @@
  *     doctor.mjs        the same for `doctor`
  *     cargo*.mjs        the same for `cargo`, and what its compiler calls
  *     go.mjs            the same for `go`
+ *     exit.mjs          the same for ending after a failure
  *     ports.mjs         the command `port`
  *     build-runner*.mjs what runs the programs of a build under the wrappers
  *     NAME.mjs          the package's entries for other tools, which share their chunks with this one
@@ -110,6 +111,7 @@ if (!upToDate()) {
         cargo: 'cli/src/cargo/command.ts',
         'cargo-adapt': 'builder/rust/adapt.ts',
         go: 'cli/src/go/command.ts',
+        exit: 'shim/src/nodejs/exit.ts',
         ports: 'builder/ports/main.ts',
         toolchain: 'builder/toolchain/index.ts',
         'build-runner': 'builder/build-runner/main.ts',
