@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { exitOnUncaughtException } from '../../shim/src/nodejs/exit.ts';
 import { errorCode, messageOf, ToolError, toolStatus } from '../errors.ts';
 import { thisPlatform } from '../platform.ts';
 import { download, fetchInto, UnknownPackage } from '../toolchain/debian.ts';
@@ -219,6 +220,7 @@ async function fetchPackage(args: readonly string[]): Promise<void> {
   );
 }
 
+exitOnUncaughtException();
 try {
   const [command = '', ...args] = process.argv.slice(2);
   const run = new Map(Object.entries({ list, add, remove, build, fetch: fetchPackage })).get(
