@@ -38,6 +38,9 @@ const loadDoctor = () => load('doctor');
 /** @returns {Promise<typeof import('../builder/build-runner/listener.ts')>} */
 const loadListener = () => load('build-runner-listener');
 
+/** @returns {Promise<typeof import('../shim/src/nodejs/exit.ts')>} */
+const loadExit = () => load('exit');
+
 /**
  * @param {'cargo' | 'go'} name
  * @returns {Promise<typeof import('./src/cargo/command.ts') | typeof import('./src/go/command.ts')>}
@@ -246,5 +249,7 @@ try {
   const isExpected = error instanceof Error && (error.name === 'ToolError' || 'syscall' in error);
   if (isExpected) console.error(`backtab: ${error.message}`);
   else console.error('backtab: internal error:', error);
-  process.exit(125);
+  process.exitCode = 125;
+  // Only built code can have left something open, such as a download.
+  if (existsSync(join(root, 'build/cli/exit.mjs'))) (await loadExit()).finish(125);
 }

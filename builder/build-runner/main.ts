@@ -4,16 +4,19 @@
  * It never outlives either.
  */
 import { Socket } from 'node:net';
+import { exitOnUncaughtException, finish } from '../../shim/src/nodejs/exit.ts';
 import { reuseWorkers } from '../../shim/src/nodejs/index.ts';
 import { serveClient } from './job.ts';
 
+exitOnUncaughtException();
 if (process.send === undefined) {
   await serveClient(new Socket({ fd: 3 }));
-  process.exit();
+  finish(0);
+} else {
+  reuseWorkers();
+  process.on('message', (_, socket) => {
+    if (socket instanceof Socket) void serveClient(socket);
+  });
+  process.on('disconnect', () => finish(0));
+  if (!process.connected) finish(0);
 }
-reuseWorkers();
-process.on('message', (_, socket) => {
-  if (socket instanceof Socket) void serveClient(socket);
-});
-process.on('disconnect', () => process.exit());
-if (!process.connected) process.exit();

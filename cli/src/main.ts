@@ -1,8 +1,10 @@
 /** The command-line tool's entry: `backtab COMMAND …`. */
 import { CommanderError } from 'commander';
+import { exitNow, finish } from '../../shim/src/nodejs/exit.ts';
 import { hideCredentials } from '../../shim/src/nodejs/description.ts';
 import { commandLine, completeArguments } from './command-line.ts';
 import { report } from './commands/report.ts';
+import { Relaunched } from './relaunch.ts';
 import { withTestOptions } from './sim/suite/options.ts';
 import { ToolError, toolStatus } from '../../builder/errors.ts';
 
@@ -13,6 +15,7 @@ process.stderr.on('error', () => undefined);
 
 /** Reports what a command failed with; the result is the exit status. */
 function failed(error: unknown): number {
+  if (error instanceof Relaunched) return error.status;
   if (error instanceof CommanderError) {
     // It has printed its own message; help and the version are no failures.
     return error.exitCode === 0 ? 0 : toolStatus.failure;
@@ -23,7 +26,7 @@ function failed(error: unknown): number {
 }
 
 // Also for what no command waits for: the status of a defect is 125, never one of the program's.
-process.on('uncaughtException', (error) => process.exit(failed(error)));
+process.on('uncaughtException', (error) => exitNow(failed(error)));
 
 // Every user of the machine can read a process's arguments; a new title overwrites them.
 const visible = process.argv.slice(2).map(hideCredentials);
@@ -39,4 +42,4 @@ try {
 } catch (error) {
   status = failed(error);
 }
-process.exit(status);
+finish(status);

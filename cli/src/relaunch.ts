@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { toolStatus } from '../../builder/errors.ts';
+import { exitNow } from '../../shim/src/nodejs/exit.ts';
 
 const marker = 'BACKTAB_RELAUNCHED';
 
@@ -13,7 +14,17 @@ type EndingSignal = (typeof endingSignals)[number];
 /** Whether {@link relaunch} has started this process. */
 export const isRelaunched = process.env[marker] !== undefined && process.send !== undefined;
 
-/** Runs this process's command line in `node`, and exits with its status. */
+/** Unwinds a command that another process has carried out. */
+export class Relaunched extends Error {
+  readonly status: number;
+
+  constructor(status: number) {
+    super('the command has run in another Node.js');
+    this.status = status;
+  }
+}
+
+/** Runs this process's command line in `node`. @throws Relaunched with its exit status */
 export async function relaunch(node: string): Promise<never> {
   const child = spawn(node, process.argv.slice(1), {
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
@@ -25,7 +36,7 @@ export async function relaunch(node: string): Promise<never> {
   const [status, signal] = (await once(child, 'exit')) as [number, null] | [null, NodeJS.Signals];
   // CTest tells a signal from a status.
   if (signal === 'SIGKILL') process.kill(process.pid, signal);
-  process.exit(status ?? 128 + constants.signals[signal]);
+  throw new Relaunched(status ?? 128 + constants.signals[signal]);
 }
 
 /**
@@ -42,7 +53,7 @@ export function onEndingSignal(listener: (signal: EndingSignal) => void): void {
   // cast: relaunch sends nothing else.
   process.on('message', (signal) => listener(signal as EndingSignal));
   // The first process was killed.
-  const end = (): never => process.exit(toolStatus.killed);
+  const end = (): never => exitNow(toolStatus.killed);
   if (!process.connected) end();
   process.on('disconnect', end);
 }

@@ -36,7 +36,7 @@ function checkoutNode(): string | undefined {
 
 /**
  * Replaces `auto` in the options by the runtime that it stands for. If that is Node.js and this one is
- * too old, the whole command runs in the checkout's, and this function does not return.
+ * too old, the whole command runs in the checkout's, and this function throws `Relaunched`.
  *
  * @throws ToolError when the options ask for Node.js and it cannot be used
  */

@@ -28,12 +28,13 @@ Installs wheels and directories of libraries into an image, with their bytecode,
   uv pip install --python-version 3.13.5 --python-platform linux --target vendor \\
     -c node_modules/@backtab/${assets.name}/constraints.txt -r requirements.txt`,
   );
-  process.exit(isHelp ? 0 : 2);
-}
-try {
-  writeFileSync(target, await makeImage(packages));
-  check(target);
-} catch (error) {
-  console.error(`backtab: ${error instanceof Error ? error.message : String(error)}`);
-  process.exitCode = 1;
+  process.exitCode = isHelp ? 0 : 2;
+} else {
+  try {
+    writeFileSync(target, await makeImage(packages));
+    check(target);
+  } catch (error) {
+    console.error(`backtab: ${error instanceof Error ? error.message : String(error)}`);
+    process.exitCode = 1;
+  }
 }

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { workerDirectory } from '../../../builder/worker-files.ts';
+import { exitNow } from '../../../shim/src/nodejs/exit.ts';
 import { setDiskDirectory } from '../../../shim/src/nodejs/index.ts';
 import {
   RunningStack,
@@ -36,7 +37,7 @@ function useTemporaryDisks(): void {
   const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   process.once('exit', remove);
   // A signal's default action would leave the disks behind.
-  void catchSignals().then((status) => process.exit(status));
+  void catchSignals().then(exitNow);
   setDiskDirectory(directory);
 }
 

@@ -39,10 +39,11 @@ export class UserTerminal {
     process.stdout.on('resize', () => callback(this.size));
   }
 
-  /** Passes keys and output on unchanged. Node restores the settings at exit, too. */
+  /** Passes keys and output on unchanged, until {@link restore} or the end of the process. */
   enterRawMode(): void {
     if (this.#state !== 'cooked') return;
     this.#state = 'raw';
+    process.once('exit', () => this.restore());
     process.stdin.setRawMode(true);
     // Node's raw mode still turns "\n" into "\r\n", which the output that has arrived so far needs.
     setImmediate(() => {

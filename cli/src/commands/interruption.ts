@@ -1,3 +1,4 @@
+import { exitNow } from '../../../shim/src/nodejs/exit.ts';
 import type { NodeExit } from '../../../shim/src/stack/index.ts';
 import { deferred } from '../deferred.ts';
 import { onEndingSignal } from '../relaunch.ts';
@@ -32,7 +33,7 @@ export function catchSignals(
       terminatedAt = performance.now();
     }
     const status = signalStatus[signal];
-    if (isEnding) process.exit(status);
+    if (isEnding) exitNow(status);
     const isOffered = forwarded === undefined || (forwarded === 'SIGINT' && signal === 'SIGTERM');
     if (signal === 'SIGHUP' || !isOffered || !forward(signal)) {
       isEnding = true;

@@ -139,6 +139,8 @@ export async function run(program: string, args: string[], options: RunOptions):
     // A browser that never started has nothing to close.
     const session = await Promise.race([opening, interrupted]).catch(() => undefined);
     if (typeof session === 'object') await session.close();
+    // An open input would keep the event loop running.
+    if (started !== undefined) process.stdin.destroy();
   }
 }
 

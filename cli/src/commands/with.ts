@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
+import { exitNow } from '../../../shim/src/nodejs/exit.ts';
 import { LinePrefixer } from '../client/line-prefixer.ts';
 import {
   errorCode,
@@ -27,6 +28,7 @@ import {
   type RunningServer,
   type ServerRequest,
 } from '../server-packages.ts';
+import { restoreTerminalAtExit } from '../terminal-settings.ts';
 import { report } from './report.ts';
 
 /** The options of `with`. */
@@ -64,6 +66,7 @@ export async function runWith(words: readonly string[], options: WithOptions): P
   try {
     await startAll(requests, options, servers);
     const unwatch = watch(servers);
+    restoreTerminalAtExit();
     child = spawn(program, args, { stdio: 'inherit', env: environmentOf(servers, requests) });
     status = await statusOf(child, program);
     child = undefined;
@@ -103,7 +106,7 @@ function forwardSignals(command: () => ChildProcess | undefined): void {
   const hasTerminal = [0, 1, 2].some(isatty);
   const forward = (signal: NodeJS.Signals): void => {
     const child = command();
-    if (child === undefined) process.exit(128 + constants.signals[signal]);
+    if (child === undefined) exitNow(128 + constants.signals[signal]);
     // A terminal sends these two to the command as well, and a second one would cut its cleanup short.
     if (!hasTerminal || (signal !== 'SIGINT' && signal !== 'SIGQUIT')) child.kill(signal);
   };

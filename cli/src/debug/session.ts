@@ -16,6 +16,7 @@ import { report } from '../commands/report.ts';
 import { listen } from '../listen.ts';
 import { onEndingSignal } from '../relaunch.ts';
 import { LiveOutput } from '../sim/live-output.ts';
+import { restoreTerminalAtExit } from '../terminal-settings.ts';
 import { connectCommands, findLldb } from './lldb.ts';
 import {
   CLOSED,
@@ -182,6 +183,7 @@ class Session {
         `command source -e false -c false -s false ${JSON.stringify(script)}`,
       );
     }
+    restoreTerminalAtExit();
     this.#child = spawn(this.#lldb, args, { stdio: 'inherit' })
       .on('error', this.ended.reject)
       .on('exit', (_, signal) => {

@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser, Page } from 'puppeteer-core';
 import { WebSocketServer, type WebSocket } from 'ws';
+import { exitNow } from '../../../shim/src/nodejs/exit.ts';
 import { deferred } from '../deferred.ts';
 import { messageOf } from '../../../builder/errors.ts';
 import { refuseUpgrade } from '../refuse-upgrade.ts';
@@ -240,7 +241,7 @@ export class Host {
     } else {
       writeProfile(this.#profile);
     }
-    process.exit();
+    exitNow(0);
   }
 
   async #endBrowser(): Promise<void> {

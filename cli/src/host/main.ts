@@ -5,10 +5,13 @@
 import { truncateSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { workerDirectory } from '../../../builder/worker-files.ts';
+import { exitOnUncaughtException, finish } from '../../../shim/src/nodejs/exit.ts';
 import { Host } from './host.ts';
 import { listeningLine, portTakenStatus } from './messages.ts';
 import { PortTaken, serveOrigin } from './origin.ts';
 import { hostLog, readProfile } from './profile.ts';
+
+exitOnUncaughtException();
 
 const [directory, executable, mode] = process.argv.slice(2);
 if (directory === undefined || executable === undefined) throw new Error('missing arguments');
@@ -36,5 +39,5 @@ try {
   process.stdout.write(listeningLine);
 } catch (error) {
   console.error(error);
-  process.exit(error instanceof PortTaken ? portTakenStatus : 1);
+  finish(error instanceof PortTaken ? portTakenStatus : 1);
 }

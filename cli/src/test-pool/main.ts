@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { format } from 'node:util';
 import { Worker } from 'node:worker_threads';
+import { exitOnUncaughtException, finish } from '../../../shim/src/nodejs/exit.ts';
 import {
   codeOf,
   LISTENING,
@@ -80,7 +81,9 @@ async function listen(): Promise<boolean> {
     if (codeOf(error) !== 'EADDRINUSE') throw error;
   }
   try {
-    await once(connect(address), 'connect');
+    const probe = connect(address);
+    await once(probe, 'connect');
+    probe.destroy();
     return false;
   } catch {
     // A pool that was killed has left its socket.
@@ -105,8 +108,11 @@ function endWithOwner(): void {
 // Server packages warn in this way.
 console.warn = (...args: unknown[]) => notify(format(...args).replace(/^backtab: /, ''));
 
+exitOnUncaughtException();
 const isFirst = await listen();
 if (isFirst) endWithOwner();
 // The file that reads it goes away.
 process.stderr.on('error', () => undefined);
-process.stderr.write(LISTENING, () => isFirst || process.exit());
+process.stderr.write(LISTENING, () => {
+  if (!isFirst) finish(0);
+});

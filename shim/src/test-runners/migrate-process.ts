@@ -1,6 +1,7 @@
 /** The process that calls a function in `migrate`. Its argument is a {@link Job}, as JSON. */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
+import { exitOnUncaughtException, finish } from '../nodejs/exit.ts';
 import type { MigratedServer } from './configuration.ts';
 import { callsOf, type Origin } from './migrate-function.ts';
 
@@ -33,6 +34,7 @@ async function load(origin: Origin): Promise<unknown> {
   return await jest.readConfig({}, origin.key);
 }
 
+exitOnUncaughtException();
 // cast: the pool has written it.
 const { origin, name, server } = JSON.parse(String(process.argv.pop())) as Job;
 const calls = callsOf(origin.key);
@@ -57,4 +59,4 @@ try {
   process.exitCode = 1;
 }
 // The function need not close its connections.
-process.stderr.write('', () => process.exit());
+process.stderr.write('', () => finish(Number(process.exitCode ?? 0)));
