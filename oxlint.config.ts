@@ -38,6 +38,8 @@ const naming = [
   },
 ];
 
+const exitAdvice = 'It can deadlock: set process.exitCode, or use shim/src/nodejs/exit.ts.';
+
 export default defineConfig({
   ignorePatterns: [
     ...['build/', '.toolchain/', 'shim/src/generated/', 'shim/dist/'],
@@ -175,6 +177,25 @@ export default defineConfig({
       ],
       rules: {
         'eslint-js/no-restricted-syntax': ['error', ...naming],
+      },
+    },
+    {
+      files: ['{builder,cli,ports,sdk,shim}/**'],
+      // In a worker, it ends only the thread.
+      excludeFiles: ['**/*.test.*', '**/{tests,*testing}/**', 'cli/src/debug/worker.ts'],
+      rules: {
+        'no-restricted-properties': [
+          'error',
+          { object: 'process', property: 'exit', message: exitAdvice },
+        ],
+        'eslint-js/no-restricted-imports': [
+          'error',
+          ...['process', 'node:process'].map((name) => ({
+            name,
+            importNames: ['exit'],
+            message: exitAdvice,
+          })),
+        ],
       },
     },
     ...hostRules(naming),
