@@ -17,6 +17,8 @@ export interface Page {
 export interface Group {
   readonly title: string;
   readonly pages: readonly Page[];
+  /** Whether the sidebar lists its pages only while one of them is shown. */
+  readonly isFolded: boolean;
 }
 
 /** Everything that the docs site consists of. */
@@ -27,7 +29,7 @@ export interface Docs {
   readonly images: readonly string[];
 }
 
-/** Lists all pages in reading order. */
+/** Lists all pages in reading order. Each of its subsections is a group of the sidebar. */
 const INDEX = 'docs/README.md';
 
 const groupPatterns = {
@@ -43,10 +45,14 @@ const languages: Readonly<Record<string, string>> = {
   '.c': 'c',
   '.cc': 'cpp',
   '.css': 'css',
+  '.go': 'go',
   '.h': 'cpp',
   '.html': 'html',
+  '.js': 'js',
   '.json': 'json',
   '.lua': 'lua',
+  '.mjs': 'js',
+  '.py': 'python',
   '.rs': 'rust',
   '.sh': 'bash',
   '.ts': 'ts',
@@ -115,20 +121,32 @@ function readPage(root: string, source: string): Page {
   return listing(`${fence}${languages[extname(source)] ?? ''}\n${text.trimEnd()}\n${fence}`);
 }
 
+function findGroups(root: string): Group[] {
+  const index = readFileSync(join(root, INDEX), 'utf8');
+  const order = targetsOf(root, INDEX, index);
+  const rank = (source: string) => (order.includes(source) ? order.indexOf(source) : order.length);
+  const subsections = index.split(/^(?=#+ )/m).flatMap((text) => {
+    const title = /^### (.+)/.exec(text)?.[1];
+    return title === undefined ? [] : { title, sources: targetsOf(root, INDEX, text) };
+  });
+  return Object.entries(groupPatterns).flatMap(([section, pattern]) => {
+    const all = globSync(pattern, { cwd: root })
+      .sort((a, b) => rank(a) - rank(b) || a.localeCompare(b))
+      .map((source) => readPage(root, source));
+    const titleOf = ({ source }: Page): string =>
+      subsections.find(({ sources }) => sources.includes(source))?.title ?? section;
+    const isFolded = !['Overview', 'Guide'].includes(section);
+    return Array.from(Map.groupBy(all, titleOf), ([title, pages]) => ({ title, pages, isFolded }));
+  });
+}
+
 /**
  * Finds the pages of a checkout.
  *
  * @throws Error that names a link whose target does not exist
  */
 export function findDocs(root: string): Docs {
-  const order = targetsOf(root, INDEX, readFileSync(join(root, INDEX), 'utf8'));
-  const rank = (source: string) => (order.includes(source) ? order.indexOf(source) : order.length);
-  const groups = Object.entries(groupPatterns).map(([title, pattern]) => ({
-    title,
-    pages: globSync(pattern, { cwd: root })
-      .sort((a, b) => rank(a) - rank(b) || a.localeCompare(b))
-      .map((source) => readPage(root, source)),
-  }));
+  const groups = findGroups(root);
   const pages = new Map(groups.flatMap((group) => group.pages.map((page) => [page.source, page])));
   const images = new Set<string>();
   // The loop also visits the pages that it adds.
