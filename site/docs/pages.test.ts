@@ -36,10 +36,13 @@ test('the guide has the order of the index, then the unlisted pages', (t) => {
 });
 
 test('each subsection of the index is a group', (t) => {
-  const index = '## Guide\n### Start\n[c](guide/c.md)\n### Test\r\n[b](guide/b.md)\n## More\n[a](guide/a.md)';
+  const index =
+    '## Guide\n### Start\n[c](guide/c.md)\n### Test\r\n[b](guide/b.md)\n## More\n[a](guide/a.md)';
   const { groups } = findDocs(checkout(t, { ...files, 'docs/README.md': index }));
   assert.deepEqual(
-    groups.slice(1).map(({ title, pages }) => `${title}: ${pages.map((page) => page.title).join()}`),
+    groups
+      .slice(1)
+      .map(({ title, pages }) => `${title}: ${pages.map((page) => page.title).join()}`),
     ['Start: C', 'Test: B', 'Guide: A', 'Examples: X'],
   );
 });
