@@ -1,25 +1,21 @@
 /** `make first`: builds and installs the packages of the README's example first.mjs, and runs it. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { root } from '../builder/checkout.ts';
 import { ToolError } from '../builder/errors.ts';
-import { buildLimit, jobLimit } from '../builder/ports/jobs.ts';
+import { wallSecondsOf } from '../builder/ports/estimates.ts';
+import { buildLimit } from '../builder/ports/jobs.ts';
 import { runTasks } from '../builder/ports/schedule.ts';
 import { say } from '../builder/toolchain/steps.ts';
 import { installPackages, packPackages, planPackages } from './packages.ts';
 
 const packages = ['backtab', 'postgres-18'];
 
-/** The share of the CPU time that more cores cannot shorten: configure scripts and links on the critical path. */
-const SERIAL_SHARE = 0.2;
-
 async function buildPorts(): Promise<void> {
   const tasks = await planPackages(packages);
   const cpuSeconds = tasks.reduce((sum, { seconds = 0 }) => sum + seconds, 0);
-  const share = Math.max(SERIAL_SHARE, 1 / Math.min(jobLimit(), availableParallelism()));
-  const endMs = performance.now() + cpuSeconds * share * 1000;
+  const endMs = performance.now() + wallSecondsOf(cpuSeconds) * 1000;
   const report = (): void => {
     const minutes = Math.ceil((endMs - performance.now()) / 60_000);
     say(minutes > 0 ? `about ${minutes} min left` : 'still building, slower than estimated');

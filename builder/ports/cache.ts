@@ -170,6 +170,11 @@ export class PortCache {
     return openStore().find(part, key) !== undefined;
   }
 
+  /** Whether the store has the objects of a port's programs, so that they need at most a link. */
+  async isCompiled(recipe: Recipe): Promise<boolean> {
+    return openStore().find('trees', (await this.#programKeys(recipe)).compiled) !== undefined;
+  }
+
   /** Builds the programs of ports and of their companions. Resolves to the files that each has in `directory`. */
   async copyPrograms(
     recipes: readonly Recipe[],

@@ -1,5 +1,13 @@
-/** How long ports take to build, so that the long ones can start first. */
+/** How long ports take to build, so that the long ones can start first and users know what to expect. */
+import { availableParallelism } from 'node:os';
+import { jobLimit } from './jobs.ts';
 import type { Recipe } from './recipe.ts';
+
+/** The share of the CPU time that more cores cannot shorten: configure scripts and links on the critical path. */
+const SERIAL_SHARE = 0.2;
+
+/** About as long as linking Python takes. */
+const LINK_CPU_SECONDS = 55;
 
 const USUAL_CPU_SECONDS = 20;
 
@@ -15,3 +23,11 @@ const cpuSeconds: readonly (readonly [name: RegExp, seconds: number])[] = [
 /** An estimate of the CPU time that a port's build takes. */
 export const cpuSecondsOf = ({ name }: Recipe): number =>
   cpuSeconds.find(([pattern]) => pattern.test(name))?.[1] ?? USUAL_CPU_SECONDS;
+
+/** The same for a port that is compiled, and only has to be linked. */
+export const linkCpuSecondsOf = (recipe: Recipe): number =>
+  Math.min(cpuSecondsOf(recipe), LINK_CPU_SECONDS);
+
+/** An estimate of how long this machine takes for builds with so much CPU time. */
+export const wallSecondsOf = (totalCpuSeconds: number): number =>
+  totalCpuSeconds * Math.max(SERIAL_SHARE, 1 / Math.min(jobLimit(), availableParallelism()));
