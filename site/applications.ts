@@ -9,6 +9,13 @@ export function bundleOf(root: string, id: string): string {
   return join(root, 'build/applications', id, 'site');
 }
 
+/** The names of the server packages in the stack file of an application's folder. */
+export function serverNames(folder: string): string[] {
+  const file = join(folder, 'stack.json');
+  const { nodes } = parseCluster(readFileSync(file, 'utf8'), file);
+  return [...new Set(nodes.flatMap(({ server }) => server?.package ?? []))];
+}
+
 /** Returns the gallery's entry of each application. @param root - the checkout's root */
 export function applicationEntries(root: string): GalleryEntry[] {
   return globSync('ports/*/stack.json', { cwd: root })

@@ -24,6 +24,7 @@ import { serveDemo, type DemoServer } from './serve.ts';
 const checkout = join(import.meta.dirname, '..');
 /** A copy of the checkout in which no program of the gallery is built. */
 const root = mkdtempSync(join(tmpdir(), 'backtab-gallery-'));
+process.env['BACKTAB_STORE'] = join(root, 'store');
 let server: DemoServer;
 let fresh: FreshBrowser;
 let page: Page;
@@ -41,6 +42,7 @@ before(async () => {
   page = await openTab(fresh.browser);
   await page.setViewport({ width: 1280, height: 1600 });
   await page.goto(`${server.url}gallery`);
+  await page.waitForSelector('#cards:not([aria-busy])', { timeout: 120_000 });
 });
 after(async () => {
   await fresh.close();
@@ -50,11 +52,15 @@ after(async () => {
 
 const start = (id: string): Promise<void> => page.locator(`[data-program="${id}"] button`).click();
 
-test('every program has a card, which shows the build command while it is not built', async () => {
+test('every program has a card, which shows the build command and its time while it is not built', async () => {
   for (const name of globSync('*/{cluster,stack}.json', { cwd: join(root, 'ports') }).map(
     dirname,
   )) {
     await shows(page, `[data-program="${name}"]`, `make gallery PROGRAM=${name}`);
+    assert.match(
+      await page.$eval(`[data-program="${name}"]`, (card) => card.textContent),
+      /roughly [1-9]\d* minute/,
+    );
     assert.equal(
       await page.$(`[data-program="${name}"] :is(button, a[data-part]):not([hidden])`),
       null,
@@ -62,9 +68,9 @@ test('every program has a card, which shows the build command while it is not bu
   }
 });
 
-test('PostgreSQL comes first although it is not built, and then what is built', async () => {
+test('built programs come first, and PostgreSQL leads the others', async () => {
   const ids = await page.$$eval('#cards > li', (cards) => cards.map((it) => it.dataset['program']));
-  assert.deepEqual(ids.slice(0, 2), ['postgres-18', 'http']);
+  assert.deepEqual(ids.slice(0, 2), ['http', 'postgres-18']);
 });
 
 test('one click starts a web server and shows its site', async () => {
@@ -88,6 +94,7 @@ test('a program that is built later starts with its client and replaces the runn
   // The server runs in this process, so it cannot see the file half written.
   writeFileSync(join(root, 'ports/redis/cluster.json'), JSON.stringify({ nodes }));
   await page.waitForSelector('[data-program="redis"] button:not([hidden])');
+  assert.equal(await page.$('.unbuilt ~ [data-program="redis"]'), null);
   await start('redis');
   await shows(page, '.node[aria-label="client"]', 'PONG');
   assert.equal(await page.$$eval('#nodes .node', (all) => all.length), 2);
@@ -130,7 +137,7 @@ test('an application opens its bundle with one click, once that is built', async
   writeFileSync(join(folder, 'index.html'), '<h1>An application</h1>');
   writeFileSync(join(folder, 'stack.json'), JSON.stringify({ open: 'web:80', nodes: [web] }));
   await page.reload();
-  await shows(page, '#applications [data-program="notes"]', 'make gallery PROGRAM=notes');
+  await shows(page, '[data-program="notes"]', 'make gallery PROGRAM=notes');
   await runOk(join(checkout, 'backtab'), [
     'bundle',
     join(folder, 'stack.json'),

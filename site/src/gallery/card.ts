@@ -14,6 +14,15 @@ function gatewayCommand(servers: readonly string[]): string {
   return `./backtab gateway --origin ${location.origin} ${options}`;
 }
 
+/** Returns the words before the command of a card that is not built. */
+function buildNote({ build, missing, page }: GalleryEntry): string {
+  if (build === 'make demo') return 'This builds it a minute or two after the cluster:';
+  if (missing === undefined) return 'Build it with:';
+  const time = `${missing.minutes} minute${missing.minutes === 1 ? '' : 's'}`;
+  if (page !== undefined) return `Build it in roughly ${time}, plus bundling:`;
+  return `${missing.isCompiled ? 'Compiled already. Link' : 'Build'} it in roughly ${time}:`;
+}
+
 /**
  * Creates the card of a program.
  *
@@ -30,6 +39,8 @@ export function createCard(entry: GalleryEntry, start: (entry: GalleryEntry) => 
   card.dataset['program'] = entry.id;
   named('title').textContent = entry.title;
   named('about').textContent = entry.about;
+  card.classList.toggle('unbuilt', !entry.isBuilt);
+  named('note').textContent = buildNote(entry);
   named('command').textContent = entry.build;
   named('missing').hidden = entry.isBuilt;
   named('start').hidden = !entry.isBuilt || entry.page !== undefined;

@@ -8,6 +8,14 @@ export interface GalleryNode extends Omit<Ordered, 'description' | 'restart'> {
   readonly options: Omit<Partial<NodeDescription>, 'trace'>;
 }
 
+/** The work that is left for a card's command, given what the store has. */
+export interface MissingBuild {
+  /** Whether the programs only have to be linked, as after a change to the kernel. */
+  readonly isCompiled: boolean;
+  /** An estimate for the machine that has the checkout. */
+  readonly minutes: number;
+}
+
 /** What one click starts, as `gallery.json` has it. */
 export interface GalleryEntry {
   /** The name of its folder. */
@@ -15,6 +23,8 @@ export interface GalleryEntry {
   readonly isBuilt: boolean;
   /** The command that builds it. */
   readonly build: string;
+  /** Only for a port that is not built. */
+  readonly missing?: MissingBuild | undefined;
   readonly title: string;
   /** What it is and what to try. */
   readonly about: string;

@@ -16,8 +16,8 @@ const workbench = new Workbench();
 /** Cancels the start of the previous entry, which may still be waiting for its server. */
 let starting = new AbortController();
 
-async function download(address: string): Promise<Response> {
-  const response = await fetch(address);
+async function download(address: string, headers: HeadersInit = {}): Promise<Response> {
+  const response = await fetch(address, { headers });
   if (!response.ok) throw new Error(`Could not download ${address}: HTTP ${response.status}`);
   return response;
 }
@@ -106,21 +106,29 @@ function start(entry: GalleryEntry): void {
   });
 }
 
-/** Shows the cards, and replaces each one whose program is built later. */
+/** Shows the cards, and replaces each one whose entry changes. The others keep their focus and input. */
 async function showCards(): Promise<void> {
-  const shown = new Map<string, { card: HTMLElement; isBuilt: boolean }>();
-  for (;;) {
+  const shown = new Map<string, { card: HTMLElement; text: string }>();
+  const list = select('#cards');
+  for (let isFirst = true; ; isFirst = false) {
+    // The server takes seconds to search the store, so the first answer has only what is in the checkout.
+    const response = await download('gallery.json', isFirst ? { prefer: 'wait=0' } : {});
     // cast: site/gallery.ts writes this type.
-    const entries = (await (await download('gallery.json')).json()) as readonly GalleryEntry[];
-    for (const entry of entries) {
-      const old = shown.get(entry.id);
-      if (old?.isBuilt === entry.isBuilt) continue;
-      const card = createCard(entry, start);
-      if (old === undefined) select(entry.page ? '#applications' : '#cards').append(card);
-      else old.card.replaceWith(card);
-      shown.set(entry.id, { card, isBuilt: entry.isBuilt });
+    const entries = (await response.json()) as readonly GalleryEntry[];
+    for (const [index, entry] of entries.entries()) {
+      const [old, text] = [shown.get(entry.id), JSON.stringify(entry)];
+      const card = old?.text === text ? old.card : createCard(entry, start);
+      if (card !== old?.card) old?.card.remove();
+      if (list.children[index] !== card) list.insertBefore(card, list.children[index] ?? null);
+      shown.set(entry.id, { card, text });
     }
-    if (entries.every(({ isBuilt }) => isBuilt)) return;
+    if (isFirst) continue;
+    list.ariaBusy = null;
+    const built = entries.filter(({ isBuilt }) => isBuilt).length;
+    const count = `Ready to start: ${built} of ${entries.length}. For another one, run its command in your clone.`;
+    if (select('#count').textContent !== count) select('#count').textContent = count;
+    select('#count').hidden = built === entries.length;
+    if (built === entries.length) return;
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
 }
