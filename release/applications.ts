@@ -3,18 +3,9 @@
  * folders have a `stack.json`. Each becomes a project as a user would have it, and then a bundle.
  */
 import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { parseCluster } from '../cli/src/cluster.ts';
 import { ToolError } from '../builder/errors.ts';
 import { copyFiles } from '../builder/ports/files.ts';
 import { digest, digestOfPath } from '../builder/digest.ts';
@@ -22,6 +13,8 @@ import type { Recipe } from '../builder/ports/recipe.ts';
 import { root } from './dist/files.ts';
 import { installTools, isApplication, ports, portsWith } from '../builder/gallery.ts';
 import { openStore } from '../builder/store.ts';
+import { serverNames } from '../site/applications.ts';
+import { recordBundle, sourcesKey } from '../site/stored-bundles.ts';
 import { backtabCommand, runtime } from './installed.ts';
 import { ServerProject } from './servers/testing.ts';
 
@@ -33,10 +26,7 @@ const NOT_COPIED = /^(recipe\.sh|README\.md|__pycache__)$|\.ts$/;
 
 /** The server packages that an application's stack file names. */
 function serversOf({ folder }: Recipe): Recipe[] {
-  const file = join(folder, 'stack.json');
-  const { nodes } = parseCluster(readFileSync(file, 'utf8'), file);
-  const names = new Set(nodes.flatMap(({ server }) => server?.package ?? []));
-  return Array.from(names, (name) => ports.recipes.get(name));
+  return serverNames(folder).map((name) => ports.recipes.get(name));
 }
 
 /** Ports, with the servers of those that are applications. */
@@ -80,6 +70,7 @@ async function bundle(application: Recipe, built: string, project: string): Prom
 /** Builds an application and its servers. Resolves to the directory of its site. */
 export async function buildApplication(name: string): Promise<string> {
   const application = ports.recipes.get(name);
+  const ofSources = sourcesKey(root);
   await installTools([application]);
   const built = await ports.programs(application);
   const inputs = [import.meta.filename, application.folder, built];
@@ -99,6 +90,7 @@ export async function buildApplication(name: string): Promise<string> {
     await bundle(application, built, join(scratch.directory, name));
     cpSync(join(scratch.directory, name), target, { recursive: true });
   });
+  if (sourcesKey(root) === ofSources) await recordBundle(name, ofSources, key);
   replace(join(directory, name), entry);
   return join(directory, name, 'site');
 }

@@ -57,7 +57,12 @@ export async function serveDemo(
     const galleryFile = gallery.files.get(request.url?.slice(1) ?? '');
     if (request.url === '/gallery.json') {
       response.setHeader('content-type', 'application/json');
-      response.end(JSON.stringify(gallery.entries()));
+      (request.headers['prefer'] === 'wait=0' ? Promise.resolve() : gallery.restore())
+        .then(() => response.end(JSON.stringify(gallery.entries())))
+        .catch((error: unknown) => {
+          console.error(error);
+          response.writeHead(500).end();
+        });
       return;
     }
     if (galleryFile !== undefined) {

@@ -54,6 +54,7 @@ copyPages('build/pages', '.');
 copyPages('build/docs', 'docs');
 
 const gallery = new Gallery(process.cwd());
+await gallery.restore();
 const entries = gallery
   .entries()
   .map((entry) => ({ ...entry, build: `${entry.build} && make site` }));
