@@ -5,12 +5,10 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'puppeteer-core';
 import { openTab } from '../cli/src/host/browser.ts';
-import { blockOf } from '../tests/docs/blocks.ts';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
 import { browserSetting, longOnly } from '../tests/support/settings.ts';
 import { drawSeldom, pressDownload } from './demo-page.ts';
@@ -96,9 +94,23 @@ async function leader(): Promise<number> {
   return Number(/\d+/.exec(sentence)?.[0]);
 }
 
-test('the page opens with what backtab is, and the example of the README', async () => {
-  const example = await shows('#welcome pre', /start\(\)/);
-  assert.equal(`${example}\n`, blockOf(join(root, 'README.md'), 'import { start }').text);
+test("a laptop's first screen says what runs, and has all nodes and a link for each use", async (t) => {
+  const tall = page.viewport();
+  t.after(() => page.setViewport(tall));
+  await page.setViewport({ width: 1366, height: 800 });
+  await shows('#welcome', /C\+\+[^]*IndexedDB[^]*BroadcastChannel/);
+  for (const id of [1, 2, 3]) await isNode(id, '(follower|leader)');
+  const countInView = (selector: string): Promise<number> =>
+    page.$$eval(
+      selector,
+      (all) =>
+        all
+          .map((each) => each.getBoundingClientRect())
+          .filter(({ top, bottom }) => top > 0 && bottom <= innerHeight).length,
+    );
+  assert.equal(await countInView('#ring .node'), 3);
+  assert.equal(await countInView('#welcome nav a'), 3);
+  assert.equal(await countInView('#kill-leader'), 1);
 });
 
 test('the leader is killed, another one takes over, and every write is still there', async () => {

@@ -5,7 +5,7 @@ const sections = {
   Replay: 'replay.html',
   Run: 'run.html',
   Gallery: 'gallery.html',
-  Simulator: 'simulator.html',
+  'Raft lesson': 'simulator.html',
   Docs: 'docs/',
 };
 

@@ -25,6 +25,11 @@ async function open(browser: Browser, options: HeadlessOptions): Promise<DemoPag
   return page;
 }
 
+async function kill(browser: Browser | undefined): Promise<void> {
+  const pid = browser?.process()?.pid;
+  if (pid !== undefined) await killTree(pid);
+}
+
 /** Starts the browser on a profile and opens the page in it. */
 async function start(options: HeadlessOptions, profile: string): Promise<[Browser, DemoPage]> {
   const browser = await launchBrowser({
@@ -33,7 +38,13 @@ async function start(options: HeadlessOptions, profile: string): Promise<[Browse
     directory: profile,
     headful: false,
   });
-  return [browser, await unlessEnded(browser, open(browser, options))];
+  try {
+    return [browser, await unlessEnded(browser, open(browser, options))];
+  } catch (error) {
+    // A browser that is left running would keep this process from ending.
+    await kill(browser);
+    throw error;
+  }
 }
 
 /**
@@ -75,8 +86,7 @@ export async function runHeadless(options: HeadlessOptions): Promise<void> {
       say(`saved a screenshot as ${options.screenshot}`);
     }
   } finally {
-    const pid = running?.process()?.pid;
-    if (pid !== undefined) await killTree(pid);
+    await kill(running);
     rmSync(profile, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
   }
 }

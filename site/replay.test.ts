@@ -11,6 +11,7 @@ import { buildRace } from '../tests/sim/races/build.ts';
 import { counting } from '../tests/sim/subjects.ts';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
 import { browserSetting } from '../tests/support/settings.ts';
+import { sampleBuild } from './builds.ts';
 import { shows } from './demo-page.ts';
 import { serveDemo, type DemoServer } from './serve.ts';
 import { packText } from './src/packed-text.ts';
@@ -32,7 +33,8 @@ before(async () => {
   failed = finding.shrunk;
   whole = await sim.failureFile(failed);
   bare = await sim.failureFile(failed, { embed: false });
-  server = await serveDemo(join(import.meta.dirname, '..'), 0);
+  const root = join(import.meta.dirname, '..');
+  server = await serveDemo(root, 0, { sample: sampleBuild(root) });
   fresh = await startFreshBrowser(browserSetting());
   page = await openTab(fresh.browser);
   page.setDefaultTimeout(120_000);
@@ -55,6 +57,18 @@ async function choose(name: string, contents: string | Uint8Array): Promise<void
 
 const partShows = (name: string, text: string): Promise<void> =>
   shows(page, `[data-part="${name}"]`, text);
+
+test('the page opens with a sample failure and its source, which a file replaces', async () => {
+  await open();
+  await partShows('verdict', 'Replayed exactly');
+  await partShows('report', 'no ticket is handed out twice');
+  await partShows('event', 'power loss');
+  await page.click('#sample summary');
+  await shows(page, '#sample', 'The bug: ');
+  await choose('failure.json', whole);
+  await partShows('verdict', `the hash is ${failed.hash} again`);
+  assert.equal(await page.$('#sample:not([hidden])'), null);
+});
 
 test('a file is replayed with its hash, and each step has its own disk and system calls', async () => {
   await open();

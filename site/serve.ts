@@ -1,12 +1,15 @@
 import { createReadStream } from 'node:fs';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import sirv from 'sirv';
 import { createFileServer } from '../cli/src/file-server.ts';
 import { listen } from '../cli/src/listen.ts';
 import { bundleOf } from './applications.ts';
+import type { Build } from './builds.ts';
 import { docsOnDemand } from './docs-on-demand.ts';
 import { Gallery } from './gallery.ts';
 import { onDemand } from './on-demand.ts';
+import { buildNames, statusAddress, type BuildName } from './src/build-status.ts';
 
 /**
  * The page's usual port. It should stay the same from run to run: a browser keeps what a page
@@ -16,6 +19,9 @@ export const DEFAULT_PORT = 7377;
 
 /** How many ports after the wanted one are tried when it is taken. */
 const FURTHER_PORTS = 20;
+
+/** The addresses of the cluster's page. With `role`, it only forwards to the single server's client. */
+const FRONT_PAGE = /^\/(index(\.html)?)?(\?(?!.*\brole=)|$)/;
 
 /** A running server of the demo page. */
 export interface DemoServer {
@@ -30,17 +36,33 @@ export interface DemoServer {
  *
  * @param root - the checkout's root
  * @param port - the port to take; when it is taken, one of the next
- * @param built - resolves when a program for Raft is there, which whoever wants it awaits
+ * @param builds - those that pages have to wait for; the others count as done
  * @param make - builds a target of the Makefile when it is first requested; resolves to whether it succeeded
  */
 export async function serveDemo(
   root: string,
   port: number,
-  built: (path: string) => Promise<void> = () => Promise.resolve(),
+  builds: Partial<Record<BuildName, Build>> = {},
   make: (target: 'html-docs' | 'playground') => Promise<boolean> = () => Promise.resolve(true),
 ): Promise<DemoServer> {
   // `dev` looks at the files at every request, so a new build is served at once.
   const page = sirv(join(root, 'build/pages'), { dev: true });
+  async function servePage(
+    request: IncomingMessage,
+    response: ServerResponse,
+    next: () => void,
+  ): Promise<void> {
+    const { url = '' } = request;
+    const name = buildNames.find((each) => url === `/${statusAddress(each)}`);
+    const status = name && (await builds[name]?.status());
+    if (status !== undefined) {
+      response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(status));
+      return;
+    }
+    const cluster = FRONT_PAGE.test(url) ? await builds.cluster?.status() : undefined;
+    if (cluster !== undefined && cluster.state !== 'built') request.url = '/building.html';
+    page(request, response, next);
+  }
   const programs = (directory: string): ReturnType<typeof sirv> =>
     sirv(join(root, 'build/wasm', directory), { dev: true });
   const keyValue = programs('examples/kv');
@@ -103,12 +125,12 @@ export async function serveDemo(
         notFound,
       );
       keyValue(request, response, () => {
-        built(request.url ?? '')
+        Promise.resolve(builds[request.url === '/raftd.wasm' ? 'cluster' : 'tools']?.ended())
           .then(serveRaft)
           .catch(() => response.destroy());
       });
     } else {
-      page(request, response, notFound);
+      servePage(request, response, notFound).catch(() => response.destroy());
     }
   });
   for (let candidate = port; candidate <= port + FURTHER_PORTS; candidate++) {

@@ -1,5 +1,5 @@
 /**
- * The simulator's page in a real browser. Needs a complete build. The browser is Chromium, or what
+ * The page Raft lesson in a real browser. Needs a complete build. The browser is Chromium, or what
  * BACKTAB_TEST_BROWSER names.
  */
 import assert from 'node:assert/strict';
@@ -320,3 +320,11 @@ test(
     assert.equal(await text(page, '#caption'), 'The leader is killed');
   },
 );
+
+test("the player covers no node on a laptop's screen", async () => {
+  const page = await open('');
+  await page.setViewport({ width: 1366, height: 800 });
+  const edge = (selector: string, side: 'top' | 'bottom'): Promise<number> =>
+    page.$eval(selector, (element, name) => element.getBoundingClientRect()[name], side);
+  assert((await edge('#ring', 'bottom')) <= (await edge('#player', 'top')));
+});

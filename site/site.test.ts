@@ -26,7 +26,7 @@ const pages = [
   ['server.html', 'section[aria-label="C++ client"] .xterm-rows', 'server:6379>'],
   ['simulator.html', '#events', 'has a majority'],
   ['playground.html', '#editor', 'Keeps notes'],
-  ['replay.html', '#open', 'drop a failure file'],
+  ['replay.html', '#replay', 'Replayed exactly'],
   ['run.html', '#program', 'drop a .wasm'],
   ['gallery.html', '#cards', 'Redis'],
   ['docs/', 'article', 'make demo'],
@@ -53,7 +53,7 @@ test('every page has the header, and links only to files and headings of the sit
     const html = read(new URL(path, site));
     assert.match(
       html,
-      /id="site-header".*Cluster.*Playground.*Run.*Gallery.*Simulator.*Docs/s,
+      /id="site-header".*Cluster.*Playground.*Run.*Gallery.*Raft lesson.*Docs/s,
       path,
     );
     for (const [, tag, link = ''] of html.matchAll(/<(\w+)\s[^>]*?(?:href|src)="([^"]*)"/g)) {

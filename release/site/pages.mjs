@@ -11,6 +11,7 @@ import { buildServiceWorker } from '../bundling/service-worker.mjs';
 import { buildWorker } from '../bundling/worker.mjs';
 import { siteHeader } from '../../site/header.ts';
 import { readExamples } from '../../site/playground/examples.ts';
+import { buildNames, statusAddress } from '../../site/src/build-status.ts';
 
 process.chdir(root);
 const output = 'build/pages';
@@ -29,7 +30,10 @@ const scripts = await bundle({
   outdir: output,
   minify: true,
   sourcemap: true,
-  define: { EXAMPLES: JSON.stringify(readExamples()) },
+  define: {
+    EXAMPLES: JSON.stringify(readExamples()),
+    SAMPLE_SOURCE: JSON.stringify(readFileSync('site/sample/tickets.c', 'utf8')),
+  },
 });
 // The node's worker must lie beside the module that starts it.
 const worker = await buildWorker(output, { minify: true, sourcemap: true });
@@ -37,6 +41,7 @@ writeNotices([scripts, ...worker, await buildServiceWorker(output)], join(output
 await bundle({
   entryPoints: {
     main: 'site/src/main.css',
+    building: 'site/src/building.css',
     playground: 'site/src/playground/playground.css',
     run: 'site/src/run/run.css',
     gallery: 'site/src/gallery/gallery.css',
@@ -47,10 +52,14 @@ await bundle({
   outdir: output,
   minify: true,
 });
-mkdirSync(output, { recursive: true });
+mkdirSync(join(output, 'builds'), { recursive: true });
+for (const name of buildNames) {
+  writeFileSync(join(output, statusAddress(name)), JSON.stringify({ state: 'built' }));
+}
 /** Their names on the server, and where they come from. */
 const pages = {
   index: 'cluster/cluster',
+  building: 'building',
   server: 'index',
   playground: 'playground/playground',
   run: 'run/run',
@@ -62,7 +71,7 @@ const pages = {
 function expand(file) {
   return readFileSync(`site/src/${file}`, 'utf8')
     .replaceAll(/<!-- include (\S+) -->/g, (_, part) => expand(part))
-    .replace(/<!-- header (?:(\w+) )?-->/, (_, section) => siteHeader('', section));
+    .replace(/<!-- header (?:([\w ]+) )?-->/, (_, section) => siteHeader('', section));
 }
 for (const [name, source] of Object.entries(pages)) {
   writeFileSync(join(output, `${name}.html`), expand(`${source}.html`));

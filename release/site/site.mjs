@@ -2,6 +2,7 @@
  * Makes static files of the demo and the docs in build/site/, for any host and any path on it: `make site`. After the
  * first visit they work without a network.
  */
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   cpSync,
@@ -51,6 +52,8 @@ function copyPages(from, to) {
   }
 }
 copyPages('build/pages', '.');
+for (const file of ['building.html', 'building.css']) rmSync(join(output, file));
+execFileSync(process.execPath, ['site/sample/build.ts', join(output, 'sample-failure.json')]);
 copyPages('build/docs', 'docs');
 
 const gallery = new Gallery(process.cwd());

@@ -99,6 +99,11 @@ export class LineTerminal {
     return { columns: this.#terminal.cols, rows: this.#terminal.rows };
   }
 
+  /** Whether text has been typed, but not yet entered. */
+  get hasUnsentLine(): boolean {
+    return this.#editor.text !== '';
+  }
+
   /** Enters raw mode, where keys go to `onKeys` without echo or editing; undefined leaves it. */
   setRaw(onKeys: ((keys: string) => void) | undefined): void {
     const { before, after } = this.#editor;

@@ -1,8 +1,10 @@
 /**
  * The demo: a key-value server and its client, both C++, as two nodes of this page. With
- * `?role=client` the page runs a client only, for the server in another tab.
+ * `?role=client` the page runs a client only, for the server in another tab. It is also the front page
+ * while the cluster is being built.
  */
-import { browserProblem, spawn } from '../../shim/src/index.ts';
+import { browserProblem, network, spawn } from '../../shim/src/index.ts';
+import { continueToCluster } from './building.ts';
 import { DiskPanel } from './disk-panel.ts';
 import { NetworkPanel } from './network-panel.ts';
 import { NodePanel } from './node-panel.ts';
@@ -10,6 +12,7 @@ import { byId } from './part.ts';
 
 const NETWORK = 'demo';
 const SERVER = 'server';
+const CLIENT = 'client';
 const PORT = '6379';
 const DISK = 'kv';
 
@@ -76,7 +79,7 @@ function runServerAndClient(): void {
       if (client !== undefined) return;
       printed += text;
       if (!printed.includes('ready to accept connections')) return;
-      client = addClient('client');
+      client = addClient(CLIENT);
       client.start();
       client.focus();
     },
@@ -89,6 +92,14 @@ function runServerAndClient(): void {
     void server.restart();
   };
   server.start();
+  if (document.body.id !== 'building') return;
+  void continueToCluster(async () => {
+    // A client in another tab would lose its server.
+    const names = (await network(NETWORK).inspect()).map(({ name }) => name);
+    return (
+      client?.hasUnsentLine === true || names.some((name) => name !== SERVER && name !== CLIENT)
+    );
+  });
 }
 
 function runClient(): void {

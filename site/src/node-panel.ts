@@ -66,6 +66,10 @@ export class NodePanel {
     this.#buttons.kill.onclick = () => this.#node?.kill();
   }
 
+  get hasUnsentLine(): boolean {
+    return this.#terminal.hasUnsentLine;
+  }
+
   /** Starts the node, unless it runs. */
   start(): void {
     this.#finished ??= this.#run().finally(() => (this.#finished = undefined));

@@ -1,4 +1,5 @@
 import { DiskError, openDisk, spawn } from '../../../shim/src/index.ts';
+import { whenBuilt } from '../build-progress.ts';
 import { part } from '../part.ts';
 import { saveFile } from '../save-file.ts';
 import { sizes } from '../sizes.ts';
@@ -21,6 +22,7 @@ export class Evidence {
   readonly #node: () => number;
   /** The parts that are being brought up to date, which may take longer than until the next look. */
   readonly #underWay = new Set<string>();
+  #toolBuilt: Promise<void> | undefined;
 
   /** `node` says which one to look at. */
   constructor(element: HTMLElement, cluster: Cluster, node: () => number) {
@@ -94,6 +96,7 @@ export class Evidence {
     const copies = await Promise.all(
       files.map(async ({ path }) => [path, await disk.read(path)] as const),
     );
+    await (this.#toolBuilt ??= whenBuilt('tools', 'raftlog', this.#element));
     const tool = spawn({
       program: new URL('programs/raftlog.wasm', document.baseURI),
       args: ['dump', '/raft'],

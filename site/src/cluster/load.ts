@@ -1,4 +1,5 @@
 import { spawn, type Node } from '../../../shim/src/index.ts';
+import { whenBuilt } from '../build-progress.ts';
 import { part } from '../part.ts';
 import { Chart } from './chart.ts';
 import { hostOf } from './links.ts';
@@ -42,6 +43,8 @@ export class Load {
     this.#part = (name) => part(element, `[data-part="${name}"]`, HTMLElement);
     this.#button = part(element, 'button', HTMLButtonElement);
     this.#clients = part(element, 'input', HTMLInputElement);
+    this.#button.disabled = true;
+    void whenBuilt('tools', 'the load test', element).then(() => (this.#button.disabled = false));
     this.#button.onclick = () => {
       if (this.#process === undefined) void this.#run();
       else this.#process.kill();

@@ -23,7 +23,7 @@ export function sentenceFor(moment: Moment, size: number, sinceMs: number): Sent
   if (nodes.length === 0 && sinceMs > SOON) {
     return {
       state: 'starting',
-      text: `The ${size} database servers are loading. The first time, compiling or downloading them can take two minutes…`,
+      text: `The ${size} database servers are still loading…`,
     };
   }
   const members = membersOf(nodes);

@@ -1,4 +1,4 @@
-import { createButton, part } from '../part.ts';
+import { byId, createButton, part } from '../part.ts';
 import { stories, tellWhenWell, type Stage, type Step } from './stories.ts';
 
 /** Tells a story step by step, while the cluster does what it says. */
@@ -37,6 +37,8 @@ export class Storyteller {
     this.#element.hidden = false;
     this.#part('title', HTMLElement).textContent = story.title;
     this.#goOn();
+    // The story's panel may have pushed the nodes out of the window.
+    byId('cluster').scrollIntoView({ block: 'nearest' });
   }
 
   /** Goes on when the cluster has done what it was to do. */

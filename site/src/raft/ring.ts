@@ -6,6 +6,8 @@ import { termClass } from './term-colors.ts';
 
 const RING_RADIUS = 172;
 const NODE_RADIUS = 38;
+/** The room around a node's center, which includes the hash below it. */
+const MARGIN = NODE_RADIUS + 24;
 /** How far a node has to be moved to count as dragged, in pixels. */
 const DRAGGED = 12;
 /** Messages keep to the right, so that both ways of a link can be told apart. */
@@ -43,6 +45,7 @@ export interface RingActions {
 
 /** The cluster as a ring of nodes, with the messages between them. */
 export class Ring {
+  readonly #element: SVGSVGElement;
   readonly #actions: RingActions;
   readonly #lanesLayer: SVGGElement;
   readonly #messagesLayer: SVGGElement;
@@ -53,6 +56,7 @@ export class Ring {
   #placed = '';
 
   constructor(element: SVGSVGElement, actions: RingActions) {
+    this.#element = element;
     this.#actions = actions;
     this.#lanesLayer = svg(element, 'g');
     this.#messagesLayer = svg(element, 'g', { class: 'messages' });
@@ -87,6 +91,11 @@ export class Ring {
       const angle = angles[index] ?? 0;
       return { id, x: RING_RADIUS * Math.cos(angle), y: RING_RADIUS * Math.sin(angle) - middle };
     });
+    // Three nodes need less room than a full circle, so they are drawn larger.
+    const reach = (axis: keyof Point): number =>
+      Math.max(0.75 * RING_RADIUS, ...places.map((place) => Math.abs(place[axis]))) + MARGIN;
+    const [x, y] = [reach('x'), reach('y')];
+    this.#element.setAttribute('viewBox', `${-x} ${-y} ${2 * x} ${2 * y}`);
     for (const from of places) {
       for (const to of places) if (from !== to) this.#addLane(from, to);
       this.#nodes.set(from.id, this.#addNode(from.id, from));

@@ -13,13 +13,14 @@ export async function linkTo(file: string): Promise<string> {
   return new URL(`replay.html${PREFIX}${await packText(file)}`, location.href).href;
 }
 
+export const isFailureLink = (fragment: string): boolean => fragment.startsWith(PREFIX);
+
 /**
- * Returns the text of the file; undefined if the fragment is not that of such a link.
+ * Returns the text of the file in the fragment of such a link.
  *
  * @throws Error with a sentence for the visitor
  */
-export async function fileInFragment(fragment: string): Promise<string | undefined> {
-  if (!fragment.startsWith(PREFIX)) return undefined;
+export async function fileInFragment(fragment: string): Promise<string> {
   return await unpackText(fragment.slice(PREFIX.length), MAX_FILE_BYTES).catch((cause: unknown) => {
     throw new Error(DAMAGED_LINK, { cause });
   });

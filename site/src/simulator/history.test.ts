@@ -1,4 +1,4 @@
-/** What the simulator's page makes of recordings, with those of the real simulator. */
+/** What the page Raft lesson makes of recordings, with those of the real simulator. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,10 +1,11 @@
 /**
- * The simulator: a Raft cluster in virtual time, run by the same C++ program that runs natively.
+ * The Raft lesson: a Raft cluster in virtual time, run by the same C++ program that runs natively.
  * Everything follows from the setup in the page's address, so that a run is computed at once as a
  * whole; the page only moves through it. Whoever does something to the cluster gets another run,
  * which is the same up to that moment.
  */
 import { browserProblem } from '../../../shim/src/index.ts';
+import { whenBuilt } from '../build-progress.ts';
 import { byId } from '../part.ts';
 import { EventList } from '../raft/event-list.ts';
 import { History, type Moment } from '../raft/history.ts';
@@ -198,6 +199,7 @@ async function load(next: Setup, play: boolean): Promise<void> {
       ? 'Raft’s invariants hold after every event, and the clients’ history is linearizable.'
       : `Invariant violated: ${history.violation}`;
   byId('hash').textContent = history.hash;
+  byId('loading').hidden = true;
   timeline.load(history);
   events.clear();
   player.load(history, next.timeUs ?? beginning(next, history));
@@ -360,6 +362,7 @@ if (problem !== undefined) {
   notice.textContent = problem;
   notice.hidden = false;
 } else {
+  await whenBuilt('tools', 'the lesson', document.body);
   buildPage();
   listen();
   followAddress();

@@ -1,0 +1,125 @@
+/** The pages in a real browser while the demo is still building. The test sets the builds' status. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, afterEach, before, beforeEach, test } from 'node:test';
+import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
+import { browserSetting } from '../tests/support/settings.ts';
+import type { Build } from './builds.ts';
+import { DemoPage, shows } from './demo-page.ts';
+import { serveDemo, type DemoServer } from './serve.ts';
+import type { BuildName, BuildStatus } from './src/build-status.ts';
+
+const building = { state: 'building', done: 3, total: 20 } as const;
+const built = { state: 'built' } as const;
+let statuses: Record<BuildName, BuildStatus>;
+let server: DemoServer;
+let fresh: FreshBrowser;
+const tabs: DemoPage[] = [];
+
+before(async () => {
+  const build = (name: BuildName): Build => ({
+    status: () => Promise.resolve(statuses[name]),
+    ended: () => Promise.resolve(),
+  });
+  const builds = { cluster: build('cluster'), tools: build('tools'), sample: build('sample') };
+  server = await serveDemo(join(import.meta.dirname, '..'), 0, builds);
+  fresh = await startFreshBrowser(browserSetting());
+});
+beforeEach(() => {
+  statuses = { cluster: building, tools: building, sample: building };
+});
+afterEach(async () => {
+  for (const { page } of tabs.splice(0)) await page.close();
+});
+after(async () => {
+  await fresh.close();
+  server.close();
+});
+
+async function open(path = ''): Promise<DemoPage> {
+  const tab = await DemoPage.open(fresh.browser, server.url + path);
+  tabs.push(tab);
+  return tab;
+}
+
+/** Moves the page's clock a minute ahead, as if the visitor had paused. */
+async function pause({ page }: DemoPage): Promise<void> {
+  await page.evaluate(() => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 60_000;
+  });
+}
+
+test('the front page shows the progress and an error, and continues to the linked cluster', async () => {
+  const { page } = await open('#pre-vote=no');
+  await shows(page, '.build', '3 of 20 files');
+  statuses.cluster = { state: 'failed', output: 'log.cc:1: <vector> not found' };
+  await shows(page, '.build', 'log.cc:1: <vector> not found');
+  statuses.cluster = built;
+  await shows(page, '#caption', 'is the leader');
+  assert.equal(page.url(), `${server.url}#pre-vote=no`);
+
+  await shows(page, '#load', 'Building the load test');
+  await page.click('[data-part="disk"] summary');
+  await shows(page, '#evidence', 'Building raftlog');
+  statuses.tools = built;
+  await page.waitForSelector('#load button:enabled');
+  await page.waitForSelector('[data-part="records"]:not(:empty)');
+});
+
+test('the server is usable meanwhile, and stays until a half-typed line is finished', async () => {
+  const tab = await open();
+  await tab.ready();
+  await tab.ask('SET greeting hello', 'OK');
+  await tab.diskShows('In use by server');
+  await tab.type('GET gree');
+  await pause(tab);
+  statuses.cluster = built;
+  await tab.notice('cluster-ready');
+  await tab.type('ting\n');
+  await tab.printed('C++ client', 'GET greeting\n"hello"');
+  await pause(tab);
+  await tab.page.waitForSelector('#ring');
+});
+
+test('the page stays after a recent command, and its button opens the cluster', async () => {
+  const tab = await open();
+  await tab.ready();
+  await tab.page.evaluate(() => {
+    const stopped = performance.now();
+    performance.now = () => stopped;
+  });
+  await tab.ask('PING', 'PONG');
+  statuses.cluster = built;
+  await tab.notice('cluster-ready');
+  await tab.page.click('#cluster-ready button');
+  await tab.page.waitForSelector('#ring');
+});
+
+test('the server stays for a client in another tab', async () => {
+  const tab = await open();
+  await tab.ready();
+  const other = await open('server.html?role=client');
+  await other.printed('C++ client', 'server:6379>');
+  statuses.cluster = built;
+  await tab.notice('cluster-ready');
+  await other.ask('PING', 'PONG');
+});
+
+test('a cluster that is built is served immediately', async () => {
+  statuses.cluster = built;
+  assert.match(await (await fetch(server.url)).text(), /id="ring"/);
+});
+
+test('Replay and the Raft lesson say what they wait for, and show no empty panel', async () => {
+  const { page } = await open('replay.html');
+  const hasPanel = (): Promise<boolean> =>
+    page.$$eval('.panel', (all) => all.some((each) => each.checkVisibility()));
+  await shows(page, 'body', 'Building the sample');
+  assert.equal(await hasPanel(), false);
+  await page.goto(`${server.url}simulator.html`);
+  await shows(page, 'body', 'Building the lesson');
+  assert.equal(await hasPanel(), false);
+  statuses.tools = built;
+  await shows(page, 'body', 'has a majority');
+});
