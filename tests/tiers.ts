@@ -88,7 +88,7 @@ export const tiers: Record<string, Part[]> = {
     // Only with windows do pages in the background draw nothing.
     ...withLong(
       node('demo', 'site/**/*', { ofCheckout, env: isLong() ? wholeChromium : {} }),
-      'site/{gallery,page,replay,run,simulator,site} site/playground/*',
+      'site/{building,gallery,page,replay,run,simulator,site} site/playground/*',
     ),
     node('demo-firefox', 'site/{cluster,page,simulator,site}', { long, ofCheckout, env: firefox }),
     ...withLong(
