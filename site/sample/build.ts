@@ -14,7 +14,7 @@ function compile(): Uint8Array {
     '-O1',
     '-gline-tables-only',
     '-fdebug-compilation-dir=.',
-    `-ffile-prefix-map=${toolchain}/runtime/include/=`,
+    `-ffile-prefix-map=${toolchain}/=`,
     'tickets.c',
     '-o',
     output,
