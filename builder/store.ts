@@ -68,8 +68,14 @@ export class Store {
    * Like {@link Store.find}, but a missing entry is made, by one process at a time.
    *
    * @param fill - writes the files into an empty directory. If it fails, nothing is stored.
+   * @param signal - ends the wait for another process
    */
-  async entry(kind: string, key: string, fill: (directory: string) => unknown): Promise<string> {
+  async entry(
+    kind: string,
+    key: string,
+    fill: (directory: string) => unknown,
+    signal?: AbortSignal,
+  ): Promise<string> {
     const found = this.find(kind, key);
     if (found !== undefined) return found;
     for (const name of ['.drafts', kind])
@@ -77,6 +83,7 @@ export class Store {
     return await withLock(
       this.#draft(`${kind}-${key}.pid`),
       () => this.find(kind, key) ?? this.#add(kind, key, fill),
+      signal,
     );
   }
 

@@ -215,15 +215,15 @@ export class PortCache {
     const prebuilt = this.#prebuilt(recipe);
     if (prebuilt !== undefined) return prebuilt;
     const key = await this.#builtKey(recipe);
-    const entry = await openStore().entry('libraries', key, async (draft) => {
+    const fill = async (draft: string): Promise<void> => {
       if (!recipe.functions.has('build')) return;
       await this.#inWorkspace(recipe, signal, async (work, libraries) => {
         if (!(await restoreTrees(openStore(), key, work)))
           await this.#build(recipe, work, libraries, signal);
         copyFiles(join(work, 'library'), join(draft, 'library'));
       });
-    });
-    return join(entry, 'library');
+    };
+    return join(await openStore().entry('libraries', key, fill, signal), 'library');
   }
 
   async #programs(recipe: Recipe, signal?: AbortSignal): Promise<string> {
@@ -232,7 +232,7 @@ export class PortCache {
     const store = openStore();
     const linker = linkerKey(this.#toolchain);
     const { built, compiled, linked } = await this.#programKeys(recipe);
-    const entry = await store.entry('programs', linked, (draft) =>
+    const fill = (draft: string): Promise<void> =>
       this.#inWorkspace(recipe, signal, async (work, libraries) => {
         if ((await restoreTrees(store, compiled, work)) || (await restoreTrees(store, built, work)))
           console.error(`backtab: linking ${recipe.name}`);
@@ -242,9 +242,8 @@ export class PortCache {
         await saveTrees(store, compiled, work);
         if (linkerKey(this.#toolchain) !== linker) throw changedError(recipe);
         copyFiles(join(work, 'out'), join(draft, 'out'));
-      }),
-    );
-    return join(entry, 'out');
+      });
+    return join(await store.entry('programs', linked, fill, signal), 'out');
   }
 
   #isOurs = (recipe: Recipe): boolean => dirname(recipe.folder) === this.recipes.directory;
@@ -309,7 +308,7 @@ export class PortCache {
     for (const each of withDependencies(recipe.depends))
       libraries.push(await this.#library(each, signal));
     const work = this.#work(recipe);
-    await inWorkspace(work, this.#toolchain, async () => {
+    await inWorkspace(work, this.#toolchain, signal, async () => {
       signal?.throwIfAborted();
       if (recipe.crates) await installDebianRust(recipe.crates, join(work, 'toolchain/rust'));
       await use(work, libraries);

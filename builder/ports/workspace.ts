@@ -85,11 +85,12 @@ function makeView(toolchain: string, view: string): void {
 export function inWorkspace(
   work: string,
   toolchain: string,
+  signal: AbortSignal | undefined,
   use: () => Promise<void>,
 ): Promise<void> {
   // The processes of a killed build may still be ending.
   const remove = (): void => fs.rmSync(work, { recursive: true, force: true, maxRetries: 10 });
-  return withLock(`${work}.pid`, async () => {
+  const useFresh = async (): Promise<void> => {
     remove();
     makeView(toolchain, join(work, 'toolchain'));
     await use().catch((error: unknown) => {
@@ -97,7 +98,8 @@ export function inWorkspace(
       throw error;
     });
     remove();
-  });
+  };
+  return withLock(`${work}.pid`, useFresh, signal);
 }
 
 /** Stores the trees of a workspace, with the exact times that make compares. */

@@ -19,8 +19,16 @@ function isAbandoned(file: string): boolean {
   }
 }
 
-/** Runs `work` while this process holds a lock file. Node has no `flock`. */
-export async function withLock<T>(file: string, work: () => T | Promise<T>): Promise<T> {
+/**
+ * Runs `work` while this process holds a lock file. Node has no `flock`.
+ *
+ * @param signal - ends the wait for another holder
+ */
+export async function withLock<T>(
+  file: string,
+  work: () => T | Promise<T>,
+  signal?: AbortSignal,
+): Promise<T> {
   for (;;) {
     try {
       writeFileSync(file, String(process.pid), { flag: 'wx' });
@@ -28,7 +36,7 @@ export async function withLock<T>(file: string, work: () => T | Promise<T>): Pro
     } catch (error) {
       if (errorCode(error) !== 'EEXIST') throw error;
     }
-    if (!isAbandoned(file)) await delay(100);
+    if (!isAbandoned(file)) await delay(100, undefined, { signal });
     // Of two processes that find it abandoned, the slower must not remove the lock of the faster.
     else await withLock(`${file}~`, () => isAbandoned(file) && rmSync(file, { force: true }));
   }

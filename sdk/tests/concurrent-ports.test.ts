@@ -105,3 +105,20 @@ test('a recipe that reads MAKEFLAGS finds only a valid number of jobs', longOnly
   await port('build --out . ./flags', '5');
   assert.equal(read('seen'), '-j5\n');
 });
+
+test('a failure does not wait for a port that another command is building', longOnly, async (t) => {
+  const { cwd, port } = project(t, {
+    held: 'programs() { meet begun 2; meet ended 2; }',
+    'other/held': 'programs() { :; }',
+    broken: 'programs() { false; }',
+  });
+  const meet = (group: string) =>
+    runOk(join(cwd, 'bin/meet'), [group, '2'], { env: { PROJECT: cwd } });
+  const first = port('build ./held', '1');
+  await meet('begun');
+  // The first waits for the entry of the store, and the second for the workspace.
+  for (const held of ['./held', './other/held'])
+    assert.match((await port(`build ${held} ./broken`, '2')).stderr, /the port broken could not/);
+  await meet('ended');
+  assert.equal((await first).status, 0);
+});
