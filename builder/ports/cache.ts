@@ -127,8 +127,9 @@ export class PortCache {
     const linked = await this.#missing(programs, 'programs');
     const onlyLibraries = programs.filter(({ functions }) => !functions.has('programs'));
     const named = await this.#missing([...libraries, ...onlyLibraries], 'libraries');
-    for (const each of [...linked, ...named]) this.#checkAllowed(each);
     const needed = withDependencies([...named, ...linked.flatMap(({ depends }) => depends)]);
+    const unbuilt = await this.#missing(needed, 'libraries');
+    for (const each of [...linked, ...named, ...unbuilt]) this.#checkAllowed(each);
     const ofLibraries = new Map<Recipe, Task>();
     const task = (recipe: Recipe, run: Task['run']): Task => ({
       // Programs also follow their own port's library, whose workspace and trees they use.
@@ -136,7 +137,7 @@ export class PortCache {
       seconds: cpuSecondsOf(recipe),
       run,
     });
-    for (const each of await this.#missing(needed, 'libraries'))
+    for (const each of unbuilt)
       ofLibraries.set(
         each,
         task(each, (signal) => this.#library(each, signal)),
