@@ -247,5 +247,5 @@ export function checkHistoryCommand(ended: Ended): Command {
     manual: 'reference/linearizability.md',
   })
     .argument('<file...>', 'the histories')
-    .action((files: string[]) => ended(checkHistory(files)));
+    .action(async (files: string[]) => ended(await checkHistory(files)));
 }

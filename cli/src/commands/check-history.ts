@@ -2,14 +2,15 @@
 import { checkLinearizability, keyValueModel, parseHistory } from '../../../shim/src/sim/index.ts';
 import { ToolError } from '../../../builder/errors.ts';
 import { readTextFile } from '../text-file.ts';
+import { printLines } from './print.ts';
 
 /** Prints the verdict of each file. Returns the exit status. */
-export function checkHistory(files: readonly string[]): number {
+export async function checkHistory(files: readonly string[]): Promise<number> {
   const verdicts = new Set<string>();
   for (const file of files) {
     const { verdict, explanation } = checkLinearizability(read(file), keyValueModel);
     verdicts.add(verdict);
-    console.log(`${file}: ${verdict}${explanation.replace(/^(?=.)|\n/g, '\n  ')}`);
+    await printLines(`${file}: ${verdict}${explanation.replace(/^(?=.)|\n/g, '\n  ')}`.split('\n'));
   }
   return verdicts.has('not-linearizable') ? 1 : verdicts.has('undecided') ? 2 : 0;
 }
