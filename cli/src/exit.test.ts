@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { variants } from '../../tests/support/settings.ts';
+import { longOnly, variants } from '../../tests/support/settings.ts';
 import { scratch, startInTerminal, tool, wasm } from './testing/built-tool.ts';
 
 const launcher = join(import.meta.dirname, '../launcher.mjs');
@@ -77,6 +77,35 @@ for (const ending of ['finish(3)', 'exitNow(3)']) {
   });
 }
 
+/** Runs `code`, and then forces the end with status 3. */
+function forceEnd(code: string, flags: string[] = [], env = {}) {
+  const script = moduleWith(`${code}; (await import('${join(tool, '../exit.mjs')}')).exitNow(3);`);
+  return spawnSync(process.execPath, [...flags, script], { ...options, env });
+}
+
+test('a forced end writes coverage, the compile cache and a heap profile', () => {
+  const env = { NODE_V8_COVERAGE: 'coverage', NODE_COMPILE_CACHE: 'cache' };
+  assert.equal(forceEnd('', [], env).status, 3);
+  assert.equal(forceEnd('', ['--heap-prof', '--heap-prof-dir=heap']).status, 3);
+  const written = readdirSync(scratch, { recursive: true }).join('\n');
+  for (const file of [/^coverage\/./m, /^cache\/.+\/./m, /^heap\/./m]) assert.match(written, file);
+});
+
+test('an exit handler that calls process.exit does not make the others run twice', () => {
+  const { status, stdout } = forceEnd(
+    "process.on('exit', () => console.log('once')).on('exit', () => process.exit(4))",
+  );
+  assert.deepEqual([status, stdout], [4, 'once\n']);
+});
+
+test('a forced end waits for no program after the cleanup, which threads could undo meanwhile', () => {
+  const { status, stdout } = forceEnd(`process.on('exit', () => {
+    process.getBuiltinModule('node:child_process').spawnSync = () => console.log('waited');
+    process.getBuiltinModule('node:module').syncBuiltinESMExports();
+  })`);
+  assert.deepEqual([status, stdout], [3, '']);
+});
+
 test('run ends by itself although its input stays open', async () => {
   const withoutForce = moduleWith(`
     import { syncBuiltinESMExports } from 'node:module';
@@ -101,4 +130,13 @@ test('a forced end restores the terminal that a command has changed', async () =
   const command = words.map((word) => `'${word}'`).join(' ');
   const { out } = await startInTerminal(`stty -g; ${command}; stty -g`).result;
   assert.match(out, /^(\S+\r\n)\1$/);
+});
+
+test('a slow reader gets all verdicts of check-history', longOnly, () => {
+  const name = 'h'.repeat(200);
+  const event = { process: 0, type: 'invoke', f: 'get', key: 'x' };
+  writeFileSync(join(scratch, name), JSON.stringify(event));
+  const command = [process.execPath, tool, 'check-history', ...Array<string>(500).fill(name)];
+  const script = '"$@" | { read -r first; sleep 2; wc -l; }';
+  assert.equal(Number(spawnSync('sh', ['-c', script, 'sh', ...command], options).stdout), 499);
 });

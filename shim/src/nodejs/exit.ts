@@ -25,16 +25,12 @@ export function finish(status: number): void {
 /** Runs the exit handlers and ends the process, for when work in progress must not continue. */
 export function exitNow(status: number): never {
   process.exitCode = status;
-  try {
-    process.emit('exit', status);
-  } finally {
-    process.removeAllListeners('exit');
-  }
-  try {
-    becomeShell(process.exitCode);
-  } catch {
-    // The permission model forbids starting programs.
-  }
+  // This takes a while, in which threads could recreate files that the handlers have removed.
+  const canBecomeShell = prepareForShell();
+  // A handler may itself call `process.exit`, which would run them all again.
+  process.prependListener('exit', () => process.removeAllListeners('exit')).emit('exit', status);
+  // Replacing the process makes the kernel end all threads.
+  if (canBecomeShell) process.execve?.(SHELL, ['sh', '-c', `exit ${process.exitCode & 0xff}`], {});
   // oxlint-disable-next-line no-restricted-properties -- Nothing else can set a status here.
   process.exit();
 }
@@ -48,13 +44,20 @@ export function exitOnUncaughtException(): void {
   });
 }
 
-/** Replaces the process by a shell that exits, so that the kernel ends all threads. Returns if it cannot. */
-function becomeShell(status: number): void {
-  if (process.platform === 'win32' || process.execve === undefined) return;
+/** Saves what `execve` would lose. Returns whether a shell can replace this process. */
+function prepareForShell(): boolean {
+  if (process.platform === 'win32' || process.execve === undefined) return false;
   // A thread writes its profile only when Node.js stops it.
-  if ([...process.execArgv, process.env['NODE_OPTIONS']].join().includes('--cpu-prof')) return;
-  // A failed execve can abort, hence the trial. Like every spawn, it also puts the standard streams back
-  // into blocking mode, which the next program on the same pipe expects.
-  if (spawnSync(SHELL, ['-c', ':'], { stdio: 'inherit', env: {} }).status !== 0) return;
-  process.execve(SHELL, ['sh', '-c', `exit ${status & 0xff}`], {});
+  const flags = [...process.execArgv, process.env['NODE_OPTIONS']].join();
+  if (/--(cpu|heap)[-_]prof/.test(flags)) return false;
+  try {
+    process.getBuiltinModule('node:module').flushCompileCache();
+    if (process.env['NODE_V8_COVERAGE']) process.getBuiltinModule('node:v8').takeCoverage();
+    // A failed execve can abort, hence the trial. Like every spawn, it also puts the standard streams back
+    // into blocking mode, which the next program on the same pipe expects.
+    return spawnSync(SHELL, ['-c', ':'], { stdio: 'inherit', env: {} }).status === 0;
+  } catch {
+    // The permission model forbids starting programs.
+    return false;
+  }
 }
