@@ -13,11 +13,11 @@ import {
   installDebianRust,
   unpackClosure,
 } from '../toolchain/closures.ts';
-import { hasSubstituted, lock } from '../toolchain/debian.ts';
+import { canRestoreAny, lock, replaced } from '../toolchain/debian.ts';
 import { debianLlvm } from '../toolchain/from-source.ts';
 import { oldestLlvm } from '../toolchain/llvm.ts';
+import type { Checksums } from '../toolchain/mirror.ts';
 import type { Component } from '../toolchain/setup.ts';
-import { snapshotArchive } from '../toolchain/snapshots.ts';
 import { say, textOf, type Steps } from '../toolchain/steps.ts';
 import { downloadLlvm } from '../toolchain/sysroot.ts';
 import { absent, hasCommand, requirePackageLists } from '../toolchain/system-packages.ts';
@@ -28,15 +28,19 @@ type Step<T = void> = (steps: Steps) => Promise<T>;
 function downloaded(part: string, what: string, fill: Step<unknown>): Step {
   return async (steps) => {
     const [stamp, key] = [steps.path('stamps', part), digest(JSON.stringify(lock))];
-    // After a substitute, the stamp names the archive that was asked. Another may have the tested file.
-    const [installed, asked] = textOf(stamp).split('\n');
-    const isBest = asked === undefined || asked === (snapshotArchive() ?? asked);
-    if (installed === key && isBest && fs.existsSync(steps.path(part))) return;
+    // The stamp's further lines are the tested downloads that the part lacks.
+    const [installed, ...lines] = textOf(stamp).split('\n');
+    // cast: written below.
+    const lacking = lines.map((line) => JSON.parse(line) as Checksums);
+    const isInstalled = installed === key && fs.existsSync(steps.path(part));
+    if (isInstalled && !(await canRestoreAny(lacking))) return;
+    const before = replaced.length;
     say(`downloading ${what}`);
     await steps.once(requirePackageLists);
     await fill(steps);
     steps.commit(part);
-    fs.writeFileSync(stamp, hasSubstituted() ? `${key}\n${snapshotArchive() ?? ''}` : key);
+    const lost = replaced.slice(before).map((each) => JSON.stringify(each));
+    fs.writeFileSync(stamp, [key, ...lost].join('\n'));
   };
 }
 

@@ -82,6 +82,15 @@ export function aptSnapshots(): string | undefined {
   ].find(Boolean);
 }
 
+/** The variables and apt's settings that choose a proxy. */
+export function proxySettings(): string[] {
+  const variables = Object.entries(process.env).map((each) => each.join(' '));
+  const settings = outputOf(['apt-config', 'dump', 'Acquire'])?.split('\n') ?? [];
+  return [...variables, ...settings]
+    .filter((each) => /^((https?|no|node_use_env)_|Acquire::\w+::)proxy/i.test(each))
+    .sort();
+}
+
 /**
  * The URL of the Debian mirror, or of that of its security updates, without a last slash.
  *

@@ -32,6 +32,9 @@ export function compareVersions(a: string, b: string): number {
   return compareParts(x[0], y[0]) || compareParts(x[1], y[1]) || compareParts(x[2], y[2]);
 }
 
+/** The package in a file's name or path. */
+export const packageIn = (file: string): string => file.replace(/^.*\/|_.*/g, '');
+
 /** The version in a file's name. It has no epoch, and that of an upstream archive no revision. */
 export const versionIn = (file: string): string =>
   /_(.+?)(_|\.(orig(-[\w-]+)?|debian|diff|tar)\.|$)/.exec(file)?.[1] ?? '';

@@ -1,16 +1,16 @@
 /** Downloads from Debian the files that sources.lock.json names, and unpacks them. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { digest } from '../digest.ts';
 import { messageOf, ToolError } from '../errors.ts';
 import lockFile from '../sources.lock.json' with { type: 'json' };
 import { openStore } from '../store.ts';
 import { runTool } from './apt.ts';
 import { mapConcurrently } from './concurrently.ts';
-import { hasOlderUpstream } from './debian-version.ts';
+import { hasOlderUpstream, packageIn } from './debian-version.ts';
 import { closureOf, machine, save, versionsOf, type Checksums, type DebianFile } from './mirror.ts';
-import { LostFile } from './snapshots.ts';
+import { LostFile, snapshotArchive } from './snapshots.ts';
 
 export type { DebianFile };
 
@@ -69,10 +69,13 @@ function saveAll(checksums: Checksums, isTested = false): Promise<DebianFile[] |
   );
 }
 
-/** Whether a package's files are of an older upstream version than the tested ones. */
-function isDowngrade(request: DebianRequest, files: Checksums): boolean {
-  const [[file = ''], [tested]] = [Object.keys(files), Object.keys(testedFiles(request) ?? {})];
-  return !request.closure && tested !== undefined && hasOlderUpstream(file, tested);
+/** The first file whose upstream version is older than the tested one of its package. */
+function downgradeIn(request: DebianRequest, files: Checksums): string | undefined {
+  const paths = Object.keys(testedFiles(request) ?? {});
+  const tested = new Map(paths.map((path) => [packageIn(path), path]));
+  return Object.keys(files).find((path) =>
+    hasOlderUpstream(path, tested.get(packageIn(path)) ?? path),
+  );
 }
 
 /** Downloads the newest version of which the mirror has the files. */
@@ -83,8 +86,12 @@ export async function currentFiles(request: DebianRequest): Promise<Checksums> {
     : await versionsOf(name, release, isBinary);
   if (listed.length === 0) throw new UnknownPackage(`Debian ${release} has no package ${name}`);
   // Debian lists old upstream versions for as long as a binary package contains one.
-  const versions = listed.filter((each) => !isDowngrade(request, each));
-  if (versions.length === 0) throw new ToolError('the mirror has only older versions');
+  const older = listed.map((each) => downgradeIn(request, each));
+  const versions = listed.filter((_, index) => older[index] === undefined);
+  if (versions.length === 0)
+    throw new ToolError(
+      `the mirror's ${basename(older[0] ?? '')} is older than the tested version`,
+    );
   const unpatched = versions.map((each) => Object.fromEntries(Object.entries(each).slice(0, 1)));
   for (const version of closure || isBinary ? versions : [...versions, ...unpatched]) {
     const saved = await saveAll(version);
@@ -103,16 +110,24 @@ async function substitute(request: DebianRequest, tested?: Checksums): Promise<D
     );
     // cast: written above.
     const files = JSON.parse(readFileSync(join(note, 'json'), 'utf8')) as Checksums;
-    const saved = !isDowngrade(request, files) && (await saveAll(files));
+    const saved = downgradeIn(request, files) === undefined && (await saveAll(files));
     if (Array.isArray(saved)) return saved;
     rmSync(note, { recursive: true, force: true });
   }
 }
 
-const replaced = new Set<string>();
+const warned = new Set<string>();
 
-/** Whether this process has taken another file in place of a tested one. */
-export const hasSubstituted = (): boolean => replaced.size > 0;
+/** The tested files of each download for which this process has taken others, in order. */
+export const replaced: Checksums[] = [];
+
+/** Whether the snapshot archive now completes any of these downloads. */
+export async function canRestoreAny(downloads: readonly Checksums[]): Promise<boolean> {
+  if (downloads.length === 0 || snapshotArchive() === undefined) return false;
+  for (const each of downloads)
+    if (await saveAll(each, true).then(Array.isArray, () => false)) return true;
+  return false;
+}
 
 async function find(request: DebianRequest): Promise<DebianFile[]> {
   const tested = testedFiles(request);
@@ -126,13 +141,15 @@ async function find(request: DebianRequest): Promise<DebianFile[]> {
     );
   if (process.env['BACKTAB_RELEASE'] === '1')
     throw failure(`a release uses only locked files; run make lock ONLY=${lockName(request)}`);
-  if (saved === undefined) return substitute(request);
+  if (tested === undefined || saved === undefined) return substitute(request);
   const files = await substitute(request, tested).catch((error: unknown) => {
     throw failure(messageOf(error));
   });
-  const other = files.find(({ sha256 }) => !Object.values(tested ?? {}).includes(sha256));
-  if (!replaced.has(saved.file)) {
-    replaced.add(saved.file);
+  replaced.push(tested);
+  const others = files.filter(({ sha256 }) => !Object.values(tested).includes(sha256));
+  const other = others.find(({ file }) => packageIn(file) === packageIn(saved.file)) ?? others[0];
+  if (!warned.has(saved.file)) {
+    warned.add(saved.file);
     console.error(
       `backtab: Debian has replaced ${saved.file} by ${(other ?? files[0])?.file ?? ''}, which is not tested; ${saved.message}`,
     );

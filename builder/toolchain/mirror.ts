@@ -139,7 +139,13 @@ export async function save(path: string, sha256: string, isTested = true): Promi
     const target = join(draft, file);
     // Point releases take over the files of security updates, and many are in both archives.
     const other = `pool/${path.startsWith('pool/updates/') ? 'main' : 'updates/main'}/${poolPath}`;
-    if (!(await fromMirror(path, target)) && !(await fromMirror(other, target))) {
+    const fromOther = () =>
+      fromMirror(other, target).catch((error: unknown) => {
+        // That guess must not keep a file from being restored.
+        if (isTested) return false;
+        throw error;
+      });
+    if (!(await fromMirror(path, target)) && !(await fromOther())) {
       if (isTested) return restore(path, sha256, target);
       throw new LostFile(file, `the mirror lists ${file}, but does not have it`);
     }

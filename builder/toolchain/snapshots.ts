@@ -8,13 +8,20 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { digest } from '../digest.ts';
 import { messageOf, ToolError } from '../errors.ts';
 import { thisPlatform } from '../platform.ts';
-import { aptSnapshots } from './apt.ts';
-import { isOfVersion } from './debian-version.ts';
+import { aptSnapshots, proxySettings } from './apt.ts';
+import { isOfVersion, packageIn } from './debian-version.ts';
 import { isDropped, sha256Of, transfer } from './transfer.ts';
 
 const VARIABLE = 'BACKTAB_DEBIAN_SNAPSHOT';
 const IDLE_SECONDS = 8;
 const OUTAGE_MS = 3_600_000;
+const SLOW_FAILURE_MS = 2500;
+
+/** The archives from which this process has got a file. */
+const proven = new Set<string>();
+
+/** Why an archive has failed at once. The next process asks again, as the cause may be fixed. */
+const refusals = new Map<string, string>();
 
 /** A file is no longer served. The message has the reason or the remedy. */
 export class LostFile extends ToolError {
@@ -57,18 +64,20 @@ async function transferUnlessStalled(url: string, target: string): Promise<boole
   }
 }
 
-/** Resolves to false if the archive has nothing at this URL. */
-async function request(url: string, target: string): Promise<boolean> {
+/** Resolves to false if the archive has nothing at this route. */
+async function request(archive: string, route: string, target: string): Promise<boolean> {
   for (let retries = 0; ; retries++) {
     try {
-      if (await transferUnlessStalled(url, target)) return true;
-      break;
+      if (await transferUnlessStalled(`${archive}/${route}`, target)) return true;
+      if (retries > 0 || !proven.has(archive)) break;
     } catch (error) {
-      const hasStatus = (status: number) => messageOf(error).includes(` ${status} `);
-      // The archive withholds files that may not be distributed, and limits the rate of requests.
-      if (isDropped(error) || (hasStatus(403) && /\/file\/\w+$/.test(url))) return false;
-      if (retries >= (hasStatus(429) ? 4 : 1)) throw error;
-      await delay(1000 * 2 ** retries);
+      const status = Number(/ ([45]\d\d) /.exec(messageOf(error))?.[1] ?? 0);
+      // The archive withholds files that may not be distributed.
+      if (isDropped(error) || (status === 403 && route.startsWith('file/'))) return false;
+      // A closure takes over a thousand requests, whose rate the archive limits.
+      const [atFirst, later] = status === 429 ? [4, 7] : [status >= 500 ? 3 : 1, 4];
+      if (retries >= (proven.has(archive) ? later : atFirst)) throw error;
+      await delay(retries === 0 && status === 0 ? 0 : 500 * 2 ** retries);
     }
   }
   throw new ToolError(`it stalled for ${IDLE_SECONDS} seconds`);
@@ -82,13 +91,13 @@ interface Answer {
 /** The SHA-1 of each archived file that has this name. */
 async function* hashesOf(archive: string, path: string, scratch: string): AsyncGenerator<string> {
   async function ask(route: string[], query = ''): Promise<Answer> {
-    const url = `${archive}/mr/${route.map(encodeURIComponent).join('/')}${query}`;
-    if (!(await request(url, scratch))) return {};
+    const encoded = route.map(encodeURIComponent).join('/');
+    if (!(await request(archive, `mr/${encoded}${query}`, scratch))) return {};
     // cast: the documented format. Any other answer throws, and counts as an outage.
     return JSON.parse(fs.readFileSync(scratch, 'utf8')) as Answer;
   }
   const file = basename(path);
-  const [name, isBinary] = [file.replace(/_.*/, ''), file.endsWith('.deb')];
+  const [name, isBinary] = [packageIn(file), file.endsWith('.deb')];
   // A file's name does not have the whole version.
   const { result = [] } = await ask([isBinary ? 'binary' : 'package', name, '']);
   for (const { source = name, version, binary_version: own = version } of result) {
@@ -105,8 +114,9 @@ async function findFile(archive: string, path: string, sha256: string, target: s
   for await (const hash of hashesOf(archive, path, target)) {
     if (tried.has(hash)) continue;
     tried.add(hash);
-    const url = `${archive}/file/${encodeURIComponent(hash)}`;
-    if ((await request(url, target)) && sha256Of(target) === sha256) return true;
+    const isServed = await request(archive, `file/${encodeURIComponent(hash)}`, target);
+    if (isServed) proven.add(archive);
+    if (isServed && sha256Of(target) === sha256) return true;
   }
   return false;
 }
@@ -118,17 +128,27 @@ export async function restore(path: string, sha256: string, target: string): Pro
   if (archive === undefined)
     throw lost(`to get the tested file, set ${VARIABLE} to the URL of Debian's snapshot archive`);
   // A build has many processes, and only the first should wait.
-  const outage = join(thisPlatform().cacheDirectory, 'outages', digest(archive).slice(0, 8));
-  if (Date.now() - (fs.statSync(outage, { throwIfNoEntry: false })?.mtimeMs ?? 0) > OUTAGE_MS) {
+  const key = digest(archive, ...proxySettings()).slice(0, 8);
+  const outage = join(thisPlatform().cacheDirectory, 'outages', key);
+  const start = Date.now();
+  const age = start - (fs.statSync(outage, { throwIfNoEntry: false })?.mtimeMs ?? 0);
+  if (age > OUTAGE_MS && !refusals.has(outage)) {
     const isFound = await findFile(archive, path, sha256, target).catch((error: unknown) => {
-      fs.mkdirSync(dirname(outage), { recursive: true });
-      fs.writeFileSync(outage, messageOf(error).replace(/\s+/g, ' '));
+      const reason = messageOf(error).replace(/\s+/g, ' ');
+      if (Date.now() - start < SLOW_FAILURE_MS) refusals.set(outage, reason);
+      else {
+        fs.mkdirSync(dirname(outage), { recursive: true });
+        fs.writeFileSync(outage, reason);
+      }
     });
     if (isFound === true) return;
     if (isFound === false)
       throw lost(`the snapshot archive has no such file with the locked SHA-256 (see ${VARIABLE})`);
   }
+  const refusal = refusals.get(outage);
   throw lost(
-    `the snapshot archive failed (${fs.readFileSync(outage, 'utf8')}) and is skipped for an hour, unless you delete ${outage} or change ${VARIABLE}`,
+    refusal === undefined
+      ? `the snapshot archive failed (${fs.readFileSync(outage, 'utf8')}) and is skipped for an hour, unless you delete ${outage} or change ${VARIABLE}`
+      : `the snapshot archive failed (${refusal}), so check the network and ${VARIABLE}`,
   );
 }

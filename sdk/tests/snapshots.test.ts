@@ -6,8 +6,11 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { developmentComponents } from '../../builder/setup/components.ts';
+import { digest } from '../../builder/digest.ts';
+import { openStore } from '../../builder/store.ts';
 import { closure } from '../../builder/toolchain/closures.ts';
 import { download, downloadAll, lock } from '../../builder/toolchain/debian.ts';
+import { machine } from '../../builder/toolchain/mirror.ts';
 import { setUp } from '../../builder/toolchain/setup.ts';
 import { snapshotArchive } from '../../builder/toolchain/snapshots.ts';
 import { longOnly, variants } from '../../tests/support/settings.ts';
@@ -24,6 +27,11 @@ const pinned = (file: string) => ({
   pin: { file, sha256: hash('sha256', file) },
 });
 const contentOf = async (file: string) => readFileSync((await download(pinned(file))).path, 'utf8');
+
+function downloadInAnotherProcess(env = {}) {
+  const script = `(await import(process.argv[1])).download(${JSON.stringify(pinned(SOURCE))})`;
+  return run(process.execPath, ['-e', script, join(root, 'builder/toolchain/debian.ts')], { env });
+}
 
 async function start(t: TestContext, withApt = false) {
   const [directory, before] = [temporaryDirectory(t), process.env];
@@ -67,11 +75,15 @@ for (const withApt of variants(1, [false, true])) {
     const { server } = await start(t, withApt);
     server.intercept = (path) => path.startsWith('/snapshot');
     await assert.rejects(contentOf(SOURCE), /stalled for 8 seconds/);
-    const script = `(await import(process.argv[1])).download({ name: 'musl', release: 'sid' })`;
-    const module = join(root, 'builder/toolchain/debian.ts');
-    const { stderr } = await run(process.execPath, ['-e', script, module]);
-    assert.match(stderr, /dropped musl.*stalled for 8 seconds/);
+    const { stderr } = await downloadInAnotherProcess();
+    assert.match(stderr, /stalled for 8 seconds/);
     assert.equal(server.archiveRequests.length, 1);
+    server.intercept = () => false;
+    const withOtherProxy = await downloadInAnotherProcess({ no_proxy: '127.0.0.1' });
+    assert.match(withOtherProxy.stderr, /has no such file/);
+    server.archive(SOURCE, '2-rc+ds-1', SOURCE);
+    rmSync(/delete (.*) or change/.exec(stderr)?.[1] ?? '');
+    assert.equal(await contentOf(SOURCE), SOURCE);
   });
 }
 
@@ -96,7 +108,7 @@ test('a substitute is the newest version, is never older, and gives way to the t
   const warn = t.mock.method(console, 'error', () => undefined);
   server.archive(SOURCE, '2-rc+ds-1', 'corrupt');
   publish(server, '1');
-  await assert.rejects(contentOf(SOURCE), /only older versions; .* with the locked SHA-256/);
+  await assert.rejects(contentOf(SOURCE), /some_1\S+ is older .* with the locked SHA-256/);
   publish(server, '3.1+dfsg', '3.1.1+dfsg', '3.1.1~rc1');
   assert.equal(await contentOf(SOURCE), 'some_3.1.1+dfsg.orig.tar.gz');
   assert.match(String(warn.mock.calls[0]?.arguments), /not tested; .*BACKTAB_DEBIAN_SNAPSHOT/);
@@ -104,7 +116,7 @@ test('a substitute is the newest version, is never older, and gives way to the t
   assert.equal(await contentOf(SOURCE), SOURCE);
 });
 
-test('set-up replaces an installed substitute when it gets an archive', async (t) => {
+test('set-up replaces an installed substitute once the archive serves the tested file', async (t) => {
   const { server, directory } = await start(t);
   t.mock.method(console, 'error', () => undefined);
   await runOk('/bin/ln', ['-s', '/bin/tar', directory]);
@@ -117,29 +129,71 @@ test('set-up replaces an installed substitute when it gets an archive', async (t
   }
   const [tested, current] = [await source('1'), await source('2')];
   Object.assign(lock, { 'bookworm/source/mbedtls': { [`${POOL}/${tested.file}`]: tested.sha256 } });
-  server.archive(tested.file, '1-1', tested.content);
   const list = `Package: mbedtls\nDirectory: ${POOL}\nChecksums-Sha256:\n ${current.sha256} 1 ${current.file}\n`;
   server.files.set('/debian/dists/bookworm/main/source/Sources.gz', gzipSync(list));
   server.files.set(`/debian/${POOL}/${current.file}`, current.content);
-  for (const [version, address] of [
-    ['2', 'no'],
-    ['1', `${server.url}/snapshot`],
-  ]) {
-    process.env['BACKTAB_DEBIAN_SNAPSHOT'] = address;
+  async function installed(): Promise<string> {
     await setUp(root, directory, developmentComponents, ['mbedtls']);
-    assert.equal(readFileSync(join(directory, 'mbedtls/version'), 'utf8'), version);
+    return readFileSync(join(directory, 'mbedtls/version'), 'utf8');
   }
+  assert.equal(await installed(), '2');
+  server.intercept = (_, response) => Boolean(response.destroy());
+  assert.equal(await installed(), '2', 'what is installed needs no network');
+  server.intercept = () => false;
+  server.archive(tested.file, '1-1', tested.content);
+  assert.equal(await installed(), '1');
 });
 
-test('an archive that has failed is skipped until the named file is deleted', async (t) => {
+test('an archive that fails at once is asked again only by the next process', async (t) => {
   const { server } = await start(t);
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() });
   server.files.set('/snapshot/mr/package/some/', '<html>');
   await assert.rejects(contentOf(SOURCE), /archive failed/);
   server.archive(SOURCE, '2-rc+ds-1', SOURCE);
-  const message = await contentOf(SOURCE).catch(String);
+  await assert.rejects(contentOf(SOURCE), /archive failed/);
   assert.equal(server.archiveRequests.length, 1);
-  rmSync(/delete (.*) or change/.exec(message)?.[1] ?? '');
+  const { status, stderr } = await downloadInAnotherProcess();
+  assert.equal(status, 0, stderr);
+});
+
+test('an archive that has delivered a file gets more time to recover', longOnly, async (t) => {
+  const { server } = await start(t);
+  for (const file of [SOURCE, 'some_2-rc+ds-1_all.deb']) {
+    server.archive(file, '2-rc+ds-1', file);
+    assert.equal(await contentOf(file), file);
+    let failures = 4;
+    server.intercept = (path, response) =>
+      path.startsWith('/snapshot') && failures-- > 0 && Boolean(response.writeHead(503).end());
+  }
+});
+
+test('the archive is asked although the mirror of security updates fails', async (t) => {
+  const { server } = await start(t);
+  server.intercept = (path, response) =>
+    path.startsWith('/debian-security') && Boolean(response.writeHead(403).end());
+  server.archive(SOURCE, '2-rc+ds-1', SOURCE);
   assert.equal(await contentOf(SOURCE), SOURCE);
+});
+
+test('no package of a closure gives way to an older one', async (t) => {
+  const { server } = await start(t);
+  const warn = t.mock.method(console, 'error', () => undefined);
+  const checksums = (...files: string[]) =>
+    Object.fromEntries(files.map((file) => [`${POOL}/${file}`, hash('sha256', file)]));
+  const tested = checksums('b_2-1_all.deb');
+  Object.assign(lock, { 'sid/closure/some': tested });
+  // Only Debian can sign a list, so the mirror's answer comes from the store.
+  async function substitute(...files: string[]) {
+    for (const file of files) server.files.set(`/debian/${POOL}/${file}`, file);
+    const key = digest('sid/closure/some', machine, JSON.stringify(tested));
+    await openStore().entry('substitutes', key, (draft) =>
+      writeFileSync(join(draft, 'json'), JSON.stringify(checksums(...files))),
+    );
+    return downloadAll(closure('some', 'some'));
+  }
+  await assert.rejects(substitute('a_3-1_all.deb', 'b_1-1_all.deb'), /dropped b_2/);
+  await substitute('a_1-1_all.deb', 'b_3-1_all.deb');
+  assert.match(String(warn.mock.calls[0]?.arguments), /replaced b_2-1_all.deb by b_3-1_all.deb/);
 });
 
 test("the archive's address comes from the variable, or else from apt's settings", async (t) => {

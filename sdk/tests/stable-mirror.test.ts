@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { toolchain } from '../../builder/checkout.ts';
 import { openStore } from '../../builder/store.ts';
-import { downloadAll, hasSubstituted } from '../../builder/toolchain/debian.ts';
+import { downloadAll, replaced } from '../../builder/toolchain/debian.ts';
 import { sysrootSources } from '../../builder/toolchain/sysroot.ts';
 import { longOnly, variants } from '../../tests/support/settings.ts';
 import { DebianServer } from './debian-server.ts';
@@ -60,7 +60,8 @@ test("the demo's set-up on a mirror without sid", async (t) => {
       assert.ok(!existsSync(join(fresh, part)));
   });
 
-  const skip = hasSubstituted() ? 'this checkout has substitutes for locked files' : longOnly.skip;
+  const skip =
+    replaced.length > 0 ? 'this checkout has substitutes for locked files' : longOnly.skip;
   await t.test('makes the tested toolchain from the archive', { skip }, async () => {
     // The sysroot appears only once the downloads have begun. Its key has their checksums.
     server.intercept = (path) => {
