@@ -126,7 +126,7 @@ export const tiers: Record<string, Part[]> = {
     node('kill', 'tests/kill/*'),
     node('raftd-chromium', 'raft-wasm/jepsen', { long, env: { BACKTAB_TEST_BROWSER: 'chromium' } }),
     node('raftd-firefox', 'raft-wasm/jepsen', { long, env: firefox }),
-    node('languages', 'examples/rust/*', { needs, setup: ['rust'] }),
+    node('languages', 'examples/rust/*', { needs, setup: ['rust'], seconds: 80 }),
     ...withLong(
       node('rust', 'tests/rust/*', {
         needs,

@@ -80,7 +80,7 @@ const steps: Record<string, Step> = {
   'node retry.mjs': { prints: /cents: 500[^]*cents: 500/ },
 };
 
-test('the first example of README.md', async () => {
+test('the example first.mjs of README.md', async () => {
   const directory = join(project.directory, 'readme');
   write(directory, 'first.mjs', blockOf(join(root, 'README.md'), 'import { start }').text);
   assert.match(await runOffline(directory, 'node first.mjs'), /^postgres:\S+$[^]*PostgreSQL 18\./m);
