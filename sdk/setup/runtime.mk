@@ -4,7 +4,7 @@
 #
 # Variables: WASM_CC and so on name LLVM's tools, and LINK the directory of sdk/link.
 
-.PHONY: runtime first
+.PHONY: runtime first first-kernel first-libc
 .SUFFIXES:
 .DELETE_ON_ERROR:
 MAKEFLAGS += --no-builtin-rules
@@ -71,12 +71,18 @@ kernel_headers := $(filter-out sdk/kernel/testing/%,$(wildcard sdk/kernel/*.h sd
 all_headers := $(kernel_headers) $(wildcard sdk/libc/*/*.h) $(headers)
 precompile := $(clang) $(kernel_flags) -Xclang -fno-pch-timestamp -fpch-instantiate-templates -x c++-header
 
+# The others use the cores that the kernel leaves idle at its start and its end.
+first: first-kernel first-libc $(foreach source,$(filter-out %.c,$(libc_sources)),$(call object,$(source))) \
+  $(addprefix $(out)/,libsimulation.a processes_type.o crt1.o exit.o plain_exit.o terminate.o)
+
 # Precompiling the kernel's headers saves a third of the time. A source whose own names clash with
 # those of any header fails here, and the build then takes twice as long.
-first: kernel.pch
+first-kernel: kernel.pch
 	printf '#include "%s"\n' $(kernel_headers) >common.h
 	$(precompile) -include-pch kernel.pch common.h -o common.pch
 	$(call compile_together,$(filter-out %/shared/entry.cc,$(filter %.cc,$(kernel_sources))),$(kernel_flags) -include-pch common.pch)
+
+first-libc:
 	$(call compile_together,$(filter-out %.S %.cc %/syscall.c,$(libc_sources)),$(libc_flags) -mgc)
 
 # ---- The kernel ----

@@ -59,16 +59,17 @@ async function build({
 
 /** Runs the native builds beside the others. {@link build} then knows each part's result. */
 async function buildAhead(parts: readonly Part[]): Promise<void> {
-  await Promise.all(
-    [true, false].map(async (isNative) => {
-      for (const part of parts) {
-        const needs = (part.needs ?? programs).filter(
-          (name) => nativeBuilds.includes(name) === isNative,
-        );
-        await build({ ...(!isNative && part), needs });
-      }
-    }),
-  );
+  async function makeAll(isChosen: (name: Build) => boolean): Promise<void> {
+    for (const { needs = programs } of parts) await build({ needs: needs.filter(isChosen) });
+  }
+  const isNative = (name: Build): boolean => nativeBuilds.includes(name);
+  const native = makeAll(isNative);
+  // A make cannot start during a download, so the first native one gets a head start.
+  await makeAll((name) => name === 'typescript');
+  for (const { setup = [] } of parts) await build({ setup, needs: [] });
+  for (const part of parts)
+    await build({ ...part, needs: (part.needs ?? programs).filter((name) => !isNative(name)) });
+  await native;
 }
 
 /** The result of a part that fails as a whole. */
