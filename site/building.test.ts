@@ -123,3 +123,8 @@ test('Replay and the Raft lesson say what they wait for, and show no empty panel
   statuses.tools = built;
   await shows(page, 'body', 'has a majority');
 });
+
+test('an earlier program is not served after its build has failed', async () => {
+  statuses.cluster = { state: 'failed', output: '' };
+  assert.equal((await fetch(`${server.url}programs/raftd.wasm`)).status, 500);
+});

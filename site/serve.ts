@@ -125,8 +125,13 @@ export async function serveDemo(
         notFound,
       );
       keyValue(request, response, () => {
-        Promise.resolve(builds[request.url === '/raftd.wasm' ? 'cluster' : 'tools']?.ended())
-          .then(serveRaft)
+        const build = builds[request.url === '/raftd.wasm' ? 'cluster' : 'tools'];
+        Promise.resolve(build?.ended())
+          .then(async () => {
+            // A failed build leaves the program of an earlier one.
+            if ((await build?.status())?.state !== 'failed') serveRaft();
+            else response.writeHead(500).end('the build has failed');
+          })
           .catch(() => response.destroy());
       });
     } else {
