@@ -44,7 +44,8 @@ async function serve(port: number): Promise<void> {
     root,
     port,
     { cluster, tools, sample: sampleBuild(root) },
-    async (target) => (await runBuild(root, 'make', ['--silent', target])).state === 'built',
+    async (target) =>
+      (await runBuild(root, 'make', ['--silent', target, 'components=demo'])).state === 'built',
   );
   if (port !== 0 && server.port !== port) {
     console.log(
