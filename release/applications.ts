@@ -3,7 +3,15 @@
  * folders have a `stack.json`. Each becomes a project as a user would have it, and then a bundle.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ToolError } from '../builder/errors.ts';
@@ -14,7 +22,7 @@ import { root } from './dist/files.ts';
 import { installTools, isApplication, ports, portsWith } from '../builder/gallery.ts';
 import { openStore } from '../builder/store.ts';
 import { serverNames } from '../site/applications.ts';
-import { recordBundle, sourcesKey } from '../site/stored-bundles.ts';
+import { recordBundle, sourcesKey, stampOf } from '../site/stored-bundles.ts';
 import { backtabCommand, runtime } from './installed.ts';
 import { ServerProject } from './servers/testing.ts';
 
@@ -90,8 +98,10 @@ export async function buildApplication(name: string): Promise<string> {
     await bundle(application, built, join(scratch.directory, name));
     cpSync(join(scratch.directory, name), target, { recursive: true });
   });
-  if (sourcesKey(root) === ofSources) await recordBundle(name, ofSources, key);
   replace(join(directory, name), entry);
+  writeFileSync(stampOf(root, name), ofSources);
+  // This comes last, or a running demo would copy the bundle to the same place concurrently.
+  if (sourcesKey(root) === ofSources) await recordBundle(name, ofSources, key);
   return join(directory, name, 'site');
 }
 

@@ -109,3 +109,19 @@ test('a stored bundle is served only if it is of these sources', longOnly, async
   await recordBundle('application', sourcesKey(root), 'key');
   assert.equal(await get((await entry('application'))?.page), 'the site');
 });
+
+test('earlier builds are marked, until the store has current ones', longOnly, async () => {
+  const marked = async (): Promise<string[]> =>
+    (await entries()).filter(({ isBuilt, missing }) => isBuilt && missing).map(({ id }) => id);
+  addPort('stored', 'option=1');
+  // The server looks again only after a change to the store.
+  await build('changed');
+  assert.deepEqual(await marked(), ['application', 'stored']);
+  await build('stored');
+  await openStore().entry('applications', 'next', (to) =>
+    write(join(to, 'site/index.html'), 'the next site'),
+  );
+  await recordBundle('application', sourcesKey(root), 'next');
+  assert.deepEqual(await marked(), []);
+  assert.equal(await get('apps/application/'), 'the next site');
+});

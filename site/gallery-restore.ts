@@ -3,7 +3,7 @@
  * and builds nothing. It prints a JSON object with what each other card lacks, by its id. It is a process of
  * its own because reading the recipes and computing their keys would block the demo's server.
  */
-import { existsSync, globSync, renameSync } from 'node:fs';
+import { existsSync, globSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { toolchain } from '../builder/checkout.ts';
 import { ToolError } from '../builder/errors.ts';
@@ -12,9 +12,10 @@ import { cpuSecondsOf, linkCpuSecondsOf, wallSecondsOf } from '../builder/ports/
 import { copyFiles } from '../builder/ports/files.ts';
 import { withDependencies, type Recipe } from '../builder/ports/recipe.ts';
 import { openStore } from '../builder/store.ts';
+import { textOf } from '../builder/toolchain/steps.ts';
 import { bundleOf, serverNames } from './applications.ts';
 import type { MissingBuild } from './src/gallery/entry.ts';
-import { findBundle, sourcesKey } from './stored-bundles.ts';
+import { findBundle, sourcesKey, stampOf } from './stored-bundles.ts';
 
 const root = resolve(process.argv[2] ?? '.');
 const ports = new PortCache(root, toolchain);
@@ -30,6 +31,7 @@ const candidates = new Set(
 const answers = new Map<string, boolean>();
 
 let ofSources: string | undefined;
+const currentSources = (): string => (ofSources ??= sourcesKey(root));
 
 async function isStored(
   recipe: Recipe,
@@ -84,12 +86,13 @@ async function restorePrograms(recipe: Recipe): Promise<MissingBuild | undefined
 async function restoreApplication(recipe: Recipe): Promise<MissingBuild | undefined> {
   const { name, folder } = recipe;
   const target = bundleOf(root, name);
-  if (existsSync(target)) return undefined;
-  const site =
-    candidates.has(`bundles/${name}`) && findBundle(name, (ofSources ??= sourcesKey(root)));
+  if (existsSync(target) && textOf(stampOf(root, name)) === currentSources()) return undefined;
+  const site = candidates.has(`bundles/${name}`) && findBundle(name, currentSources());
   if (site) {
     copyFiles(site, `${target}.${process.pid}`);
+    rmSync(target, { recursive: true, force: true });
     renameSync(`${target}.${process.pid}`, target);
+    writeFileSync(stampOf(root, name), currentSources());
     return undefined;
   }
   const servers = serverNames(folder).map((each) => ports.recipes.get(each));

@@ -95,6 +95,7 @@ test('a program that is built later starts with its client and replaces the runn
   writeFileSync(join(root, 'ports/redis/cluster.json'), JSON.stringify({ nodes }));
   await page.waitForSelector('[data-program="redis"] button:not([hidden])');
   assert.equal(await page.$('.unbuilt ~ [data-program="redis"]'), null);
+  await shows(page, '[data-program="redis"]', 'This copy may be outdated.');
   await start('redis');
   await shows(page, '.node[aria-label="client"]', 'PONG');
   assert.equal(await page.$$eval('#nodes .node', (all) => all.length), 2);

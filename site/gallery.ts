@@ -68,7 +68,7 @@ export class Gallery {
     const rank = ({ id, isBuilt }: GalleryEntry): number =>
       (isBuilt ? 0 : 2) + (id === LEAD ? 0 : 1);
     return [...applicationEntries(this.#root), ...programs]
-      .map((entry) => (entry.isBuilt ? entry : { ...entry, missing: this.#missing[entry.id] }))
+      .map((entry) => ({ ...entry, missing: this.#missing[entry.id] }))
       .sort((a, b) => rank(a) - rank(b));
   }
 

@@ -17,6 +17,10 @@ export function sourcesKey(root: string): string {
   return digest(...sources.map((path) => digestOfPath(join(root, path), NOT_A_SOURCE)));
 }
 
+/** The file with the {@link sourcesKey} of the bundle that is in the checkout. */
+export const stampOf = (root: string, name: string): string =>
+  join(root, 'build/applications', `${name}.sources`);
+
 /** Notes that these sources have led to the entry `key` of the store's `applications`. */
 export async function recordBundle(name: string, ofSources: string, key: string): Promise<void> {
   await openStore().entry('bundles', `${name}-${ofSources}`, (draft) =>

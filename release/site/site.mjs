@@ -61,6 +61,9 @@ await gallery.restore();
 const entries = gallery
   .entries()
   .map((entry) => ({ ...entry, build: `${entry.build} && make site` }));
+for (const { title, build } of entries.filter(({ isBuilt, missing }) => isBuilt && missing)) {
+  console.error(`backtab: the gallery's ${title} may be outdated; run: ${build}`);
+}
 writeFileSync(join(output, 'gallery.json'), JSON.stringify(entries));
 // The gallery's programs and the compiler come later: they are too large to download on the first visit.
 const files = filesIn(output);

@@ -14,7 +14,7 @@ function gatewayCommand(servers: readonly string[]): string {
   return `./backtab gateway --origin ${location.origin} ${options}`;
 }
 
-/** Returns the words before the command of a card that is not built. */
+/** Returns the words before the command of a card that has no current build. */
 function buildNote({ build, missing, page }: GalleryEntry): string {
   if (build === 'make demo') return 'This builds it a minute or two after the cluster:';
   if (missing === undefined) return 'Build it with:';
@@ -40,9 +40,10 @@ export function createCard(entry: GalleryEntry, start: (entry: GalleryEntry) => 
   named('title').textContent = entry.title;
   named('about').textContent = entry.about;
   card.classList.toggle('unbuilt', !entry.isBuilt);
-  named('note').textContent = buildNote(entry);
+  const warning = entry.isBuilt ? 'This copy may be outdated. ' : '';
+  named('note').textContent = warning + buildNote(entry);
   named('command').textContent = entry.build;
-  named('missing').hidden = entry.isBuilt;
+  named('missing').hidden = entry.isBuilt && entry.missing === undefined;
   named('start').hidden = !entry.isBuilt || entry.page !== undefined;
   named('start').ariaLabel = `Start ${entry.title}`;
   if (entry.isBuilt && entry.page !== undefined)

@@ -23,7 +23,7 @@ export interface GalleryEntry {
   readonly isBuilt: boolean;
   /** The command that builds it. */
   readonly build: string;
-  /** Only for a port that is not built. */
+  /** Only for a port without a build of the current sources. An earlier build may still start. */
   readonly missing?: MissingBuild | undefined;
   readonly title: string;
   /** What it is and what to try. */

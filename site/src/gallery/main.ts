@@ -128,7 +128,7 @@ async function showCards(): Promise<void> {
     const count = `Ready to start: ${built} of ${entries.length}. For another one, run its command in your clone.`;
     if (select('#count').textContent !== count) select('#count').textContent = count;
     select('#count').hidden = built === entries.length;
-    if (built === entries.length) return;
+    if (entries.every(({ isBuilt, missing }) => isBuilt && missing === undefined)) return;
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
 }
