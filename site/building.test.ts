@@ -1,7 +1,9 @@
 /** The pages in a real browser while the demo is still building. The test sets the builds' status. */
 import assert from 'node:assert/strict';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, afterEach, before, beforeEach, test } from 'node:test';
+import { after, afterEach, before, beforeEach, test, type TestContext } from 'node:test';
 import { startFreshBrowser, type FreshBrowser } from '../tests/support/browser.ts';
 import { browserSetting } from '../tests/support/settings.ts';
 import type { Build } from './builds.ts';
@@ -16,13 +18,15 @@ let server: DemoServer;
 let fresh: FreshBrowser;
 const tabs: DemoPage[] = [];
 
+const checkout = join(import.meta.dirname, '..');
+const build = (name: BuildName): Build => ({
+  status: () => Promise.resolve(statuses[name]),
+  ended: () => Promise.resolve(),
+});
+const builds = { cluster: build('cluster'), tools: build('tools'), sample: build('sample') };
+
 before(async () => {
-  const build = (name: BuildName): Build => ({
-    status: () => Promise.resolve(statuses[name]),
-    ended: () => Promise.resolve(),
-  });
-  const builds = { cluster: build('cluster'), tools: build('tools'), sample: build('sample') };
-  server = await serveDemo(join(import.meta.dirname, '..'), 0, builds);
+  server = await serveDemo(checkout, 0, builds);
   fresh = await startFreshBrowser(browserSetting());
 });
 beforeEach(() => {
@@ -36,8 +40,8 @@ after(async () => {
   server.close();
 });
 
-async function open(path = ''): Promise<DemoPage> {
-  const tab = await DemoPage.open(fresh.browser, server.url + path);
+async function open(path = '', { url } = server): Promise<DemoPage> {
+  const tab = await DemoPage.open(fresh.browser, url + path);
   tabs.push(tab);
   return tab;
 }
@@ -127,4 +131,41 @@ test('Replay and the Raft lesson say what they wait for, and show no empty panel
 test('an earlier program is not served after its build has failed', async () => {
   statuses.cluster = { state: 'failed', output: '' };
   assert.equal((await fetch(`${server.url}programs/raftd.wasm`)).status, 500);
+});
+
+/** Serves a checkout whose gallery has only the file server, which is not built. */
+async function serveUnbuilt(t: TestContext): Promise<[root: string, server: DemoServer]> {
+  const root = mkdtempSync(join(tmpdir(), 'backtab-building-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  cpSync(join(checkout, 'examples/http'), join(root, 'examples/http'), { recursive: true });
+  for (const folder of ['build', 'ports']) mkdirSync(join(root, folder));
+  symlinkSync(join(checkout, 'build/pages'), join(root, 'build/pages'));
+  const started = await serveDemo(root, 0, builds);
+  t.after(() => started.close());
+  return [root, started];
+}
+
+test('the file server’s card shows the progress and an error in place of a command', async (t) => {
+  const [, unbuilt] = await serveUnbuilt(t);
+  const { page } = await open('gallery.html', unbuilt);
+  await shows(page, '#cards:not([aria-busy])', '3 of 20 files');
+  assert.equal(await page.$('[data-part="missing"]:not([hidden])'), null);
+  statuses.tools = { state: 'failed', output: '<vector> not found' };
+  await shows(page, '#cards', '<vector> not found');
+});
+
+test('the gallery finds a program that was built while the demo was stopped', async (t) => {
+  const [root, first] = await serveUnbuilt(t);
+  const { page } = await open('gallery.html', first);
+  await shows(page, '#count', '0 of 1');
+  await new Promise((resolve) => {
+    page.on('requestfailed', (request) => {
+      if (request.url().endsWith('gallery.json')) resolve(undefined);
+    });
+    first.close();
+  });
+  symlinkSync(join(checkout, 'build/wasm'), join(root, 'build/wasm'));
+  const second = await serveDemo(root, first.port);
+  t.after(() => second.close());
+  await page.waitForSelector('#cards button:not([hidden])');
 });

@@ -1,3 +1,4 @@
+import { whenBuilt } from '../build-progress.ts';
 import { part } from '../part.ts';
 import { wordsOf } from '../run/words.ts';
 import type { GalleryEntry, GalleryNode } from './entry.ts';
@@ -15,8 +16,7 @@ function gatewayCommand(servers: readonly string[]): string {
 }
 
 /** Returns the words before the command of a card that has no current build. */
-function buildNote({ build, missing, page }: GalleryEntry): string {
-  if (build === 'make demo') return 'This builds it a minute or two after the cluster:';
+function buildNote({ missing, page }: GalleryEntry): string {
   if (missing === undefined) return 'Build it with:';
   const time = `${missing.minutes} minute${missing.minutes === 1 ? '' : 's'}`;
   if (page !== undefined) return `Build it in roughly ${time}, plus bundling:`;
@@ -44,6 +44,11 @@ export function createCard(entry: GalleryEntry, start: (entry: GalleryEntry) => 
   named('note').textContent = warning + buildNote(entry);
   named('command').textContent = entry.build;
   named('missing').hidden = entry.isBuilt && entry.missing === undefined;
+  if (!entry.isBuilt && entry.build === 'make demo') {
+    // That command is running, and a second one would build in the same directory.
+    named('missing').hidden = true;
+    void whenBuilt('tools', 'the demo’s programs', card);
+  }
   named('start').hidden = !entry.isBuilt || entry.page !== undefined;
   named('start').ariaLabel = `Start ${entry.title}`;
   if (entry.isBuilt && entry.page !== undefined)

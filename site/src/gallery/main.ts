@@ -106,15 +106,20 @@ function start(entry: GalleryEntry): void {
   });
 }
 
+async function fetchEntries(headers?: HeadersInit): Promise<readonly GalleryEntry[]> {
+  // cast: site/gallery.ts writes this type.
+  return (await (await download('gallery.json', headers)).json()) as readonly GalleryEntry[];
+}
+
 /** Shows the cards, and replaces each one whose entry changes. The others keep their focus and input. */
 async function showCards(): Promise<void> {
   const shown = new Map<string, { card: HTMLElement; text: string }>();
   const list = select('#cards');
+  // The server takes seconds to search the store, so the first answer has only what is in the checkout.
+  let entries = await fetchEntries({ prefer: 'wait=0' });
   for (let isFirst = true; ; isFirst = false) {
-    // The server takes seconds to search the store, so the first answer has only what is in the checkout.
-    const response = await download('gallery.json', isFirst ? { prefer: 'wait=0' } : {});
-    // cast: site/gallery.ts writes this type.
-    const entries = (await response.json()) as readonly GalleryEntry[];
+    // The visitor may have stopped the demo to run a card's command.
+    if (!isFirst) entries = (await fetchEntries().catch(() => undefined)) ?? entries;
     for (const [index, entry] of entries.entries()) {
       const [old, text] = [shown.get(entry.id), JSON.stringify(entry)];
       const card = old?.text === text ? old.card : createCard(entry, start);
@@ -134,7 +139,4 @@ async function showCards(): Promise<void> {
 }
 
 report(browserProblem());
-showCards().catch((error: unknown) => {
-  // Once there are cards, a server that has gone away is no reason to disturb running programs.
-  if (select('#cards').childElementCount === 0) report(error);
-});
+showCards().catch(report);
