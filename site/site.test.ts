@@ -127,6 +127,15 @@ test('all pages work from static files, and again when their server is gone', as
     };
     await visit();
     await search(page, 'EHOSTUNREACH');
+    // After Back, the cluster and the single server start again.
+    for (const [path, selector, text] of pages.slice(0, 2)) {
+      await page.goto(`http://localhost:${port}/some/where/${path}`);
+      await shows(page, selector, text);
+      await page.$eval('body', (body) => body.classList.add('left'));
+      await page.goto(`http://localhost:${port}/some/where/run.html`);
+      await page.evaluate(() => void setTimeout(() => history.back()));
+      await shows(page, `body:not(.left) ${selector}`, text);
+    }
     await page.goto(`http://localhost:${port}/some/where/gallery.html`);
     await page.locator('[data-program="http"] button').click();
     await siteShows(page, 'Served from a tab');

@@ -9,6 +9,7 @@ import { DiskPanel } from './disk-panel.ts';
 import { NetworkPanel } from './network-panel.ts';
 import { NodePanel } from './node-panel.ts';
 import { byId } from './part.ts';
+import { reloadOnReturn } from './reload-on-return.ts';
 
 const NETWORK = 'demo';
 const SERVER = 'server';
@@ -116,6 +117,7 @@ if (problem !== undefined) {
   byId('no-jspi').append(problem);
   notice('no-jspi');
 } else {
+  reloadOnReturn();
   if (new URLSearchParams(location.search).get('role') === 'client') runClient();
   else runServerAndClient();
   new DiskPanel(byId('disk'), DISK, NETWORK).show();

@@ -5,6 +5,7 @@
 import { browserProblem } from '../../../shim/src/index.ts';
 import { byId, part } from '../part.ts';
 import { showLegend } from '../raft/message-kinds.ts';
+import { reloadOnReturn } from '../reload-on-return.ts';
 import { Cluster } from './cluster.ts';
 import { listenToControls } from './controls.ts';
 import { runOneNode } from './one-node.ts';
@@ -70,6 +71,7 @@ if (problem !== undefined) {
   byId('no-jspi').textContent = problem;
   byId('no-jspi').hidden = false;
 } else {
+  reloadOnReturn();
   addEventListener('hashchange', () => {
     // A node takes its options at its start.
     if (formatSetup(parseSetup(location.hash)) !== formatSetup(setup)) location.reload();
