@@ -15,7 +15,7 @@ const USUAL_CPU_SECONDS = 20;
 const cpuSeconds: readonly (readonly [name: RegExp, seconds: number])[] = [
   [/^(mariadb-\d+|rocksdb)$/, 1200],
   [/^(postgres(-\d.*)?|php-.*|python-[\d.]+|geos|proj)$/, 500],
-  [/^(openssl|icu|glib|etcd|cryptography|pydantic-core)$/, 250],
+  [/^(axum|openssl|icu|glib|etcd|cryptography|pydantic-core)$/, 250],
   [/^(openssl-small|busybox|bcrypt|curl|haproxy|lxml|nh3|rpds-py)$/, 150],
   [/^(icu-collation|libpq|libxml2|make|nginx|redis|sqlite.*|valkey-\d+)$/, 60],
 ];

@@ -32,6 +32,8 @@ export function npmPackages(wantsAll: boolean): Component {
     const npm = ['npm', ...command, '--ignore-scripts', ...(isDemo ? ['--omit=dev'] : [])];
     const failure = 'npm could not install the packages of package-lock.json';
     await steps.run(failure, npm, { cwd: steps.root });
+    // An interruption from here on must leave the packages outdated.
+    fs.utimesSync(lock, 0, 0);
     fs.writeFileSync(partial, '');
     if (isDemo) await unpackWit(steps);
     else fs.rmSync(partial);
