@@ -178,7 +178,7 @@ export const developmentComponents: Record<string, Component> = {
         clang-tidy-${llvm} lldb-${llvm} ccache redis-tools=redis-cli tini xvfb=Xvfb iproute2=/usr/sbin/ip
         libgtest-dev=/usr/include/gtest/gtest.h tzdata=/usr/share/zoneinfo/Europe/Berlin
         autotools-dev=/usr/share/misc/config.sub liblmdb-dev=/usr/include/lmdb.h
-        chromium-headless-shell=/usr/lib/chromium/chromium-headless-shell
+        chromium-headless-shell=/usr/lib/chromium/chromium-headless-shell zlib1g-dev=/usr/include/zlib.h
         libclang-rt-${llvm}-dev=/usr/lib/llvm-${llvm}/lib/clang/${llvm}/include/fuzzer/FuzzedDataProvider.h`);
     },
     // A wasi-sdk cannot serve the linters and the sanitized build.
