@@ -18,7 +18,7 @@ export const capabilities: Record<string, string> = {
   Sanitizers: 'sanitizers',
   Rust: 'examples/rust/journal',
   Go: 'tests/go/server',
-  'The examples': 'examples/{kv/kv,raft/raft,stack/stack}',
+  'The examples': 'examples',
   'Raft: simulated, native, and in the tabs of the demo': 'seeds raft-wasm/raftd site/cluster',
   'Node.js and its directories': 'tests/nodejs/{api,tool,host-modes}',
   'A network of several machines': 'tests/machines/machines',
