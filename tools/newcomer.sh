@@ -78,10 +78,12 @@ apt-config dump | grep -iE '^Acquire::.*(proxy|valid)' >"$directory/etc/apt/apt.
 
 # People's directories have spaces in their names.
 checkout='/srv/my projects/backtab'
+# Inside the new system.
+home=/root
 # Not by chroot, in which the tests could make no namespaces.
 as_newcomer() {
   unshare --mount sh -ec 'cd "$0"; pivot_root . mnt; exec "$@"' "$directory" \
-    /usr/bin/env -i "--chdir=$checkout" HOME=/root LANG=C.UTF-8 BACKTAB_DEBIAN_SNAPSHOT=no \
+    /usr/bin/env -i "--chdir=$checkout" HOME=$home LANG=C.UTF-8 BACKTAB_DEBIAN_SNAPSHOT=no \
     PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin SSL_CERT_FILE=$authorities \
     NODE_EXTRA_CA_CERTS=$authorities "npm_config_registry=$(npm config get registry)" "$@"
 }
@@ -106,7 +108,7 @@ if [ -n "${WORKFLOW-}" ]; then
   npm install --global --prefix "$directory/usr/local" --ignore-scripts --no-audit --no-fund \
     "$node" npm@11.6.2 >"$directory/install.log" 2>&1 ||
     fail "npm could not install Node.js: $(tail -n 1 "$directory/install.log")"
-  [ -z "${STORE-}" ] || mount --bind --mkdir "$STORE" "$directory/root/.cache/backtab/store"
+  [ -z "${STORE-}" ] || mount --bind --mkdir "$STORE" "$directory$home/.cache/backtab/store"
   mapfile -d '' scripts < <(workflow_scripts)
   ((${#scripts[@]} > 0)) || fail "the workflow's first job has no run steps"
   for script in "${scripts[@]}"; do
