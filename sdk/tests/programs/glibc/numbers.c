@@ -96,6 +96,11 @@ static void Scan(void) {
     const int count = sscanf(text, "%4f%lf%n", &narrow, &wide, &used);
     printf("%d %d %g %g\n", count, used, narrow, wide);
   }
+  // Only glibc knows this modifier. A conversion that counts must have stored its value.
+  long double widest = 0;
+  stpcpy(text, "%llf");
+  const int count = sscanf("1.5", text, &widest);
+  printf("%d\n", count == (widest == 1.5));
 }
 // NOLINTEND(bugprone-unchecked-string-to-number-conversion)
 
