@@ -44,3 +44,10 @@ test('freed small blocks stay available, and a double free ends the program', as
   const claim = assumption('dlmalloc preserves FLAG4_BIT', 'sdk/libc/malloc/cache.inc');
   assert.match(JSON.stringify(twice), /DoubleFreeOrCorruption/, claim);
 });
+
+test("a child in its parent's instance abandons the cached blocks", async (t) => {
+  const program = join(temporaryDirectory(t), 'program');
+  const source = join(programs, 'inherited_blocks.c');
+  await runOk(driverFor(source), [source, '-o', program]);
+  assert.equal((await runProgram(program)).stdout, 'child: reused 0\nparent: reused 1\n');
+});

@@ -38,6 +38,14 @@ __attribute__((noinline)) static bool EmptyCache(void) {
   return true;
 }
 
+// Takes the blocks out of use without writing to them, and returns their size.
+static size_t AbandonCache(void) {
+  const size_t size = cached_bytes;
+  __builtin_memset(cached_chunks, 0, sizeof cached_chunks);
+  cached_bytes = 0;
+  return size;
+}
+
 // Evaluates a call of dlmalloc, which returns null if it cannot allocate `size` bytes.
 #define BEHIND_CACHE(size, call)               \
   ({                                           \
