@@ -33,13 +33,15 @@ long CheckThread(int id) {
   return FindThread(id) == nullptr ? -ESRCH : 0;
 }
 
-long SetPolicy(Thread& thread, int policy, User<int> parameters) {
+long SetPolicy(Thread& thread, int policy, bool resets_on_fork, User<int> parameters) {
   if (!parameters) return -EINVAL;
   int priority = 0;
   RETURN_IF_ERROR(parameters.Read(priority));
   if (IsRealTime(policy)) return priority >= 1 && priority <= kHighestPriority ? -EPERM : -EINVAL;
   if (!IsOrdinary(policy) || priority != 0) return -EINVAL;
+  if (thread.resets_on_fork && !resets_on_fork) return -EPERM;
   thread.policy = static_cast<uint8_t>(policy);
+  thread.resets_on_fork = resets_on_fork;
   return 0;
 }
 
@@ -57,18 +59,20 @@ SYSTEM_CALL(sched_get_priority_max, (int policy)) {
 
 SYSTEM_CALL(sched_setscheduler, (int id, int policy, User<int> parameters)) {
   RETURN_IF_ERROR(CheckThread(id));
-  return SetPolicy(*FindThread(id), policy & ~kResetOnFork, parameters);
+  return SetPolicy(*FindThread(id), policy & ~kResetOnFork, (policy & kResetOnFork) != 0,
+                   parameters);
 }
 
 SYSTEM_CALL(sched_getscheduler, (int id)) {
   RETURN_IF_ERROR(CheckThread(id));
-  return FindThread(id)->policy;
+  const Thread& thread = *FindThread(id);
+  return thread.policy | (thread.resets_on_fork ? kResetOnFork : 0);
 }
 
 SYSTEM_CALL(sched_setparam, (int id, User<int> parameters)) {
   RETURN_IF_ERROR(CheckThread(id));
   Thread& thread = *FindThread(id);
-  return SetPolicy(thread, thread.policy, parameters);
+  return SetPolicy(thread, thread.policy, thread.resets_on_fork, parameters);
 }
 
 SYSTEM_CALL(sched_getparam, (int id, User<int> parameters)) {

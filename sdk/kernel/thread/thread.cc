@@ -63,6 +63,7 @@ Thread* FindThread(int id) {
 ZombieThread::ZombieThread(const Thread& original) : thread(original.process, task, original.id) {
   task.cpu_time = CpuTime(original.task);
   CopySettings(thread, original);
+  thread.resets_on_fork = original.resets_on_fork;
   thread.death_signal = original.death_signal;
   thread.started = original.started;
 }

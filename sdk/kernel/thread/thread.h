@@ -46,6 +46,8 @@ struct Thread : ListNode<Thread> {
   char name[kNameSize] = {};
   bool named = false;
   uint8_t policy = 0;
+  // SCHED_RESET_ON_FORK. Children lose only the flag, since no thread has a privileged setting.
+  bool resets_on_fork = false;
   uint8_t niceness = 0;
   // What its process gets when the thread that is its parent ends; see PR_SET_PDEATHSIG.
   uint8_t death_signal = 0;

@@ -72,6 +72,15 @@ void Policies() {
   TRY(sched_setaffinity(0, sizeof none, &none));
 }
 
+void ResetOnFork() {
+  Section("SCHED_RESET_ON_FORK stays with its thread");
+  const sched_param parameters = {};
+  TRY(sched_setscheduler(0, SCHED_BATCH | SCHED_RESET_ON_FORK, &parameters));
+  TRY(sched_setparam(0, &parameters));
+  VALUE(sched_getscheduler(0));
+  std::thread([] { VALUE(sched_getscheduler(0)); }).join();
+}
+
 void Semaphore() {
   Section("sem_clockwait");
   sem_t semaphore;
@@ -87,5 +96,6 @@ void Semaphore() {
 int main() {
   Inheritance();
   std::thread(Policies).join();
+  std::thread(ResetOnFork).join();
   Semaphore();
 }
