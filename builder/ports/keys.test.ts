@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../../tests/support/sdk.ts';
 import { root, toolchain } from '../checkout.ts';
 import { digestOfCode } from '../source-code.ts';
 import { compilerKey } from '../toolchain/native-driver.ts';
-import { libraryKey } from './keys.ts';
+import { libraryKey, linkerKey } from './keys.ts';
 
 test("the ports' key follows the code of the driver, the scripts and the headers, but no comment", (t) => {
   const copy = temporaryDirectory(t);
@@ -38,6 +38,11 @@ test("the ports' key follows the code of the driver, the scripts and the headers
   assert.ok(!hasChanged(), 'code that only links');
   fs.copyFileSync(join(copy, 'runtime/libwasi.a'), join(copy, 'runtime/libc.a'));
   assert.ok(hasChanged(), 'other functions in the C library');
+  fs.copyFileSync(join(copy, 'runtime/libprocesses.a'), join(copy, 'runtime/libmissing.a'));
+  assert.ok(hasChanged(), 'other missing system calls');
+  const linked = linkerKey(copy);
+  fs.appendFileSync(join(copy, 'runtime/simd/libc.a'), '\n');
+  assert.notEqual(linkerKey(copy), linked, 'other string functions');
 });
 
 test('what only looks like a comment counts as code', (t) => {

@@ -22,11 +22,11 @@ const configured = (toolchain: string, key: string): string =>
     readFileSync(join(toolchain, 'driver.conf'), 'utf8'),
   )?.[1] ?? '';
 
-/** The public names in the index of a static library, which follow a count and as many offsets. */
+/** The public names and system calls in a library's index, after a count and as many offsets. */
 function symbolsOf(library: string): string[] {
   const index = archiveMember(contentOf(library), /^\/ /);
   const names = index?.toString('latin1', 4 + 4 * index.readUInt32BE(0)).split('\0') ?? [];
-  return names.filter((name) => /^[a-z]/i.test(name));
+  return names.filter((name) => /^([a-z]|__kernel_)/i.test(name));
 }
 
 /**
