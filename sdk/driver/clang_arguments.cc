@@ -99,7 +99,9 @@ void InsertSimdLibrary(const std::string& runtime, const CommandLine& command,
     if (argument == "-msimd128" || argument == "-mno-simd128") has_simd = argument == "-msimd128";
   }
   if (!has_simd || command.passes.simulation || command.sanitizers.address) return;
-  list.insert(std::ranges::find(list, "-lc"), runtime + "simd/libc.a");
+  // Among the user's arguments, -x would turn a path into a source file.
+  const auto place = std::ranges::find(list, "-lc");
+  list.insert(place, place == list.end() ? runtime + "simd/libc.a" : "-l:simd/libc.a");
 }
 
 void AppendLibraries(Mode mode, const Configuration& configuration, const CommandLine& command,

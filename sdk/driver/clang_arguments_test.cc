@@ -99,7 +99,7 @@ TEST(ClangArguments, LeavesOutWhatTheUserLeavesOut) {
 
 TEST(ClangArguments, LinksSimdStringFunctionsUnlessAccessesAreChecked) {
   EXPECT_TRUE(InOrder(Clang(Mode::kC, {"x.o"}), "/runtime/simd/libc.a", "/runtime/libc.a"));
-  EXPECT_TRUE(InOrder(Clang(Mode::kC, {"x.o", "-lc"}), "/runtime/simd/libc.a", "-lc"));
+  EXPECT_TRUE(InOrder(Clang(Mode::kC, {"-xc", "x", "-lc"}), "-l:simd/libc.a", "-lc"));
   for (const char* option : {"-mno-simd128", "-fsimulation", "-fsanitize=address"}) {
     EXPECT_FALSE(Has(Clang(Mode::kC, {"-msimd128", option, "x.o"}), "/runtime/simd/libc.a"));
   }
