@@ -44,6 +44,11 @@ constexpr auto kOptionsAgainstCache = std::to_array<std::string_view>({
     "-plugin",
     "-add-plugin",
     "@",
+    // clang forgets these, wholly or for the headers, when it loads a precompiled header.
+    "-ffp-eval-method",
+    "-femit-all-decls",
+    "-fkeep-",
+    "-debug-info-kind=unused-types",
     // These report on the headers, or have output that cannot be taken back.
     "-H",
     "-MV",
@@ -71,8 +76,18 @@ constexpr auto kOutputOptions = std::to_array<std::string_view>(
     {"-emit-obj", "-emit-llvm-bc", "-MP", "-sys-header-deps", "-v", "-fcolor-diagnostics",
      "-coverage-notes-file", "-coverage-data-file"});
 
+// A precompiled header does not record that -U has removed a macro that clang computes.
+bool NamesComputedMacro(std::string_view word) {
+  if (word.starts_with("-U")) word.remove_prefix(2);
+  return std::ranges::any_of(
+      std::array{"__FILE_", "__LINE__", "__COUNTER__", "__INCLUDE_LEVEL__", "__FLT_EVAL_METHOD__",
+                 "__has_", "__is_", "__building_module", "_Pragma"},
+      [word](const char* start) { return word.starts_with(start); });
+}
+
 bool RulesOutCache(const std::string& word) {
-  return IsStream(word) || NamesChangingMacro(word) || word.find('\n') != std::string::npos ||
+  return IsStream(word) || NamesComputedMacro(word) || NamesChangingMacro(word) ||
+         word.find('\n') != std::string::npos ||
          std::ranges::any_of(kOptionsAgainstCache,
                              [&](std::string_view start) { return word.starts_with(start); });
 }
