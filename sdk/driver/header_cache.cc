@@ -158,7 +158,7 @@ EntryState MakeEntry(const CachedHeader& header, const std::string& key, Job job
   const std::string list = directory + "/header-list";
   const std::string messages = directory + "/header-messages";
   // clang appends to the list.
-  if (!WriteFileAtomically(source, header.lines) || !WriteFile(list, ""))
+  if (!WriteFileAtomically(source, WithoutHarmlessComments(header.lines)) || !WriteFile(list, ""))
     return EntryState::kMissing;
   const std::optional<FileStatus> start = StatusOfFile(list);
   // Without -fpch-instantiate-templates, templates are still instantiated at the source's end,
@@ -216,7 +216,8 @@ std::optional<CachedHeader> ProvideCachedHeader(const Job& job, const Configurat
   }
   const std::string lines = CacheableLines(job.back(), configuration);
   const Job options = OptionsForHeader(job);
-  const std::string key = FileStamp(job[0], StatusOfFile(job[0])) + JobLine(options) + lines;
+  const std::string key =
+      FileStamp(job[0], StatusOfFile(job[0])) + JobLine(options) + WithoutHarmlessComments(lines);
   // A key with a temporary path would never recur. A key's macros may hold secrets.
   if (lines.empty() || key.find(directory) != std::string::npos || !MakePrivateDirectory(cache))
     return std::nullopt;

@@ -1,8 +1,8 @@
 // --cache-headers: precompiles the standard headers with which a C++ source begins, and keeps the
 // result. clang then skips those lines of the source. In any doubt, it compiles without the cache.
 //
-// The key is those lines, clang's executable and the options of its job, which also reflect the
-// environment. An entry has four files, named by the key's hash:
+// The key is those lines without comments, clang's executable and the options of its job, which
+// also reflect the environment. An entry has four files, named by the key's hash:
 //
 //   HASH.h       the lines
 //   HASH.d       their dependency file

@@ -34,6 +34,19 @@ bool SkipSourceWord(std::string_view& text, std::string_view word) {
   return true;
 }
 
+// clang can warn of invalid UTF-8, trigraphs, mistyped Doxygen comments and nested comments.
+bool MayWarnOfComment(std::string_view text) {
+  if (std::ranges::any_of(text, [](unsigned char c) { return c == 0 || c > 127; })) return true;
+  for (const char* part : {"??", "//<", "/*<"}) {
+    if (text.find(part) != std::string_view::npos) return true;
+  }
+  for (std::size_t at = 0; (at = text.find("/*")) != std::string_view::npos;) {
+    text.remove_prefix(at + 2);
+    if (text.find("/*") < text.find("*/")) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::string_view LeadingIncludes(std::string_view source,
@@ -51,6 +64,16 @@ std::string_view LeadingIncludes(std::string_view source,
     length = rest.data() - source.data();
   }
   return source.substr(0, length);
+}
+
+std::string WithoutHarmlessComments(std::string_view lines) {
+  if (MayWarnOfComment(lines)) return std::string(lines);
+  std::string directives;
+  LeadingIncludes(lines, [&directives](const std::string& name) {
+    directives += "#include <" + name + ">\n";
+    return true;
+  });
+  return directives;
 }
 
 }  // namespace backtab

@@ -14,6 +14,9 @@ namespace backtab {
 std::string_view LeadingIncludes(std::string_view source,
                                  const std::function<bool(const std::string& name)>& accepts);
 
+// Reduces a result of LeadingIncludes to its directives, unless clang may warn of a comment.
+std::string WithoutHarmlessComments(std::string_view lines);
+
 }  // namespace backtab
 
 #endif  // BACKTAB_SDK_DRIVER_LEADING_INCLUDES_H_

@@ -82,7 +82,7 @@ function makeProject(t: TestContext, source: string | Buffer = includes + code) 
 test(assumption('clang can skip precompiled lines', 'sdk/driver/header_cache.cc'), async (t) => {
   const { at, write, build, steps, check } = makeProject(t);
   assert.equal((await check('precompile cached')).status, 0);
-  write('a.cc', `${includes}#define NDEBUG\n#include <cassert>\n${code}`);
+  write('a.cc', `/*\n#include <new>\n*/${includes}#define NDEBUG\n#include <cassert>\n${code}`);
   await check('cached', [...compile, '-MD', '-MP']);
   await build([...compile, '--cache-headers']);
   assert.equal(steps(), 'cached');
