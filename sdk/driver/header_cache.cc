@@ -181,6 +181,8 @@ EntryState MakeEntry(const CachedHeader& header, const std::string& key, Job job
     inputs += FileStamp(path, status);
   }
   const std::string precompiled = found.are_standard ? ReadFile(output).value_or("") : "";
+  // A killed build leaves its temporary files behind, and this one is large.
+  Remove(output);
   const std::string checksum = ChecksumOfEntry(header.entry, precompiled, inputs);
   if (!WriteFileAtomically(header.entry + ".pch", precompiled) ||
       !WriteFileAtomically(header.entry + ".inputs", checksum + "\n" + inputs)) {
