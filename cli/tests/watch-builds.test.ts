@@ -4,7 +4,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { backtabCommand } from '../../release/installed.ts';
 import { save, unusedPort, Watching } from '../../tests/support/watching.ts';
 import { scratch, start, wasm } from './built-tool.ts';
@@ -105,8 +104,7 @@ test('a client that does not read cannot prevent a restart', async (context) => 
   await tool.says('start 1');
   const client = connect(port, '127.0.0.1').on('error', () => undefined);
   context.after(() => client.destroy());
-  // The buffers fill meanwhile.
-  await sleep(2000);
+  await tool.says('blocked');
   await tool.edit({ a: 'b' }, 'start 2: b');
 });
 

@@ -2,9 +2,11 @@
 // two files of /www. With `greet` it speaks first, with `flood` it never stops sending, with `stay`
 // it ignores SIGTERM, and with `job` it exits with the status in /www/a.
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <csignal>
 #include <cstdio>
 #include <string>
@@ -18,6 +20,15 @@ std::string Read(const std::string& path) {
     std::fclose(file);
   }
   return text;
+}
+
+// Reports when the client's backpressure has arrived. Shorter pauses occur while data still flows.
+void Flood(int client) {
+  const char data[4096] = {};
+  pollfd writable = {client, POLLOUT, 0};
+  while (send(client, data, sizeof data, MSG_DONTWAIT) > 0 || errno == EAGAIN) {
+    if (poll(&writable, 1, 500) == 0) dprintf(1, "blocked\n");
+  }
 }
 
 }  // namespace
@@ -44,7 +55,7 @@ int main(int argc, char** argv) {
     const int client = accept(listener, nullptr, nullptr);
     if (client < 0) continue;
     char request[4096] = {};
-    while (way == "flood" && write(client, request, sizeof request) > 0) continue;
+    if (way == "flood") Flood(client);
     if (way == "greet" || read(client, request, sizeof request) > 0) {
       dprintf(client, "HTTP/1.0 200 OK\r\nContent-Type: text/html\r\nContent-Length: %zu\r\n\r\n%s",
               page.size(), page.c_str());
