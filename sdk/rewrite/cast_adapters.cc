@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "module_writer.h"
+#include "stack_effects.h"
 
 namespace backtab {
 namespace {
@@ -13,12 +14,13 @@ enum Conversion : std::uint8_t {
 };
 
 bool HasOnlyNumbers(const Signature& signature) {
-  const auto is_number = [](char type) { return type >= kF64; };
+  const auto is_number = [](char type) { return type >= kV128; };
   return signature.results.size() <= 1 && std::ranges::all_of(signature.results, is_number) &&
          std::ranges::all_of(signature.parameters, is_number);
 }
 
-void Widen(std::string& code, char type) {
+void Widen(std::string& code, char type, std::uint8_t half = 0) {
+  if (type == kV128) AppendBytes(code, {kVectorPrefix, kExtractLane64, half});
   if (type == kF32) AppendBytes(code, {kBitsOfF32});
   if (type == kF32 || type == kI32) AppendBytes(code, {kI64FromI32});
   if (type == kF64) AppendBytes(code, {kBitsOfF64});
@@ -28,6 +30,13 @@ void Narrow(std::string& code, char type) {
   if (type == kF32 || type == kI32) AppendBytes(code, {kI32FromI64});
   if (type == kF32) AppendBytes(code, {kF32FromBits});
   if (type == kF64) AppendBytes(code, {kF64FromBits});
+}
+
+// Makes a vector of the lower half on the stack and of the variable that `get` reads.
+void JoinHalves(std::string& code, std::uint8_t get, std::uint64_t upper_half) {
+  AppendBytes(code, {kVectorPrefix, kSplat64});
+  AppendInstruction(code, get, upper_half);
+  AppendBytes(code, {kVectorPrefix, kReplaceLane64, 1});
 }
 
 // Replaces an index on the stack by that byte of the array at `address`.
@@ -46,8 +55,14 @@ bool AreCompatible(const Signature& call, const Signature& callee) {
   const auto agree = [](const std::string& one, const std::string& other) {
     return one.starts_with(other) || other.starts_with(one);
   };
+  // Code without SIMD returns a vector through a hidden argument.
+  if (call.results.ends_with(kV128) != callee.results.ends_with(kV128)) return false;
   return HasOnlyNumbers(call) && HasOnlyNumbers(callee) &&
          agree(call.parameters, callee.parameters) && agree(call.results, callee.results);
+}
+
+std::size_t WidenedCount(const std::string& types) {
+  return types.size() + static_cast<std::size_t>(std::ranges::count(types, char{kV128}));
 }
 
 std::string BodyOfCheck(const CastLayout& layout, std::uint8_t tag, std::uint64_t mismatch) {
@@ -95,27 +110,30 @@ std::string BodyOfAdapter(const CastLayout& layout, const Signature& call,
     return code;
   }
   AppendBytes(code, {0});
-  for (std::size_t i = 0; i < layout.arguments; ++i) {
-    if (i < call.parameters.size()) {
+  std::size_t missing = layout.arguments;
+  for (std::size_t i = 0; i < call.parameters.size(); ++i) {
+    const std::uint8_t halves = call.parameters[i] == kV128 ? 2 : 1;
+    for (std::uint8_t half = 0; half < halves && missing > 0; ++half, --missing) {
       AppendInstruction(code, kLocalGet, i);
-      Widen(code, call.parameters[i]);
-    } else {
-      AppendBytes(code, {kI64Constant, 0});
+      Widen(code, call.parameters[i], half);
     }
   }
+  for (; missing > 0; --missing) AppendBytes(code, {kI64Constant, 0});
   AppendInstruction(code, kCall, dispatcher);
   if (call.results.empty()) {
     AppendBytes(code, {kDrop});
   } else {
     Narrow(code, call.results[0]);
+    if (call.results[0] == kV128) JoinHalves(code, kGlobalGet, layout.upper_half);
   }
   AppendBytes(code, {kEnd});
   return code;
 }
 
 std::string BodyOfDispatcher(const CastLayout& layout, const std::vector<CastTarget>& targets) {
-  std::string code;
-  AppendBytes(code, {0});
+  const bool needs_local = std::ranges::any_of(
+      targets, [](const CastTarget& target) { return target.signature.results.ends_with(kV128); });
+  std::string code = needs_local ? std::string{1, 1, kV128} : std::string{0};
   // One block for each target, the first innermost, and one around them for other tags.
   for (std::size_t i = 0; i <= targets.size(); ++i) AppendBytes(code, {kBlock, kNoResult});
   AppendInstruction(code, kGlobalGet, layout.callee);
@@ -128,9 +146,11 @@ std::string BodyOfDispatcher(const CastLayout& layout, const std::vector<CastTar
   for (const CastTarget& target : targets) {
     const Signature& signature = target.signature;
     AppendBytes(code, {kEnd});
-    for (std::size_t i = 0; i < signature.parameters.size(); ++i) {
-      AppendInstruction(code, kLocalGet, i);
-      Narrow(code, signature.parameters[i]);
+    std::size_t argument = 0;
+    for (const char type : signature.parameters) {
+      AppendInstruction(code, kLocalGet, argument++);
+      Narrow(code, type);
+      if (type == kV128) JoinHalves(code, kLocalGet, argument++);
     }
     AppendInstruction(code, kGlobalGet, layout.callee);
     if (target.handler != 0) {
@@ -138,6 +158,12 @@ std::string BodyOfDispatcher(const CastLayout& layout, const std::vector<CastTar
     } else {
       AppendInstruction(code, kCallIndirect, target.type);
       AppendBytes(code, {0});
+    }
+    if (signature.results.ends_with(kV128)) {
+      AppendInstruction(code, kLocalTee, layout.arguments);
+      AppendInstruction(code, kLocalGet, layout.arguments);
+      Widen(code, kV128, 1);
+      AppendInstruction(code, kGlobalSet, layout.upper_half);
     }
     if (signature.results.empty()) {
       AppendBytes(code, {kI64Constant, 0});

@@ -18,6 +18,9 @@ namespace backtab {
 
 bool AreCompatible(const Signature& call, const Signature& callee);
 
+// The number of the dispatcher's arguments for these types. A vector takes two.
+std::size_t WidenedCount(const std::string& types);
+
 // What the added functions share. Types are numbered from 1 by their tag; tag 0 is a null pointer.
 struct CastLayout {
   std::uint32_t table_size;  // before the adapters, which follow in the order of their tags
@@ -26,6 +29,7 @@ struct CastLayout {
   std::uint32_t pairs;       // the address of one bit for each pair of tags: they are compatible
   std::uint64_t callee;      // the global with the pointer of the last call with another type
   std::size_t arguments;     // the number of the dispatcher's parameters
+  std::uint64_t upper_half;  // the global with the rest of a result that is a vector
 };
 
 // A type that the dispatcher calls.

@@ -36,6 +36,7 @@ class CastRewriter : ModuleEditor {
     if (!understood_) return std::nullopt;
 
     layout_.callee = AddGlobal(0);
+    layout_.upper_half = AddGlobalOfType(kI64);
     AddExport("backtab:callee", kGlobalExport, layout_.callee);
     mismatch_ = AddFunction("mismatch", {{kI32, kI32}, {kI32}}, BodyOfMismatch(layout_));
     for (std::uint32_t tag = 1; tag <= adapters; ++tag) {
@@ -144,7 +145,7 @@ class CastRewriter : ModuleEditor {
       if (!is_target) continue;
       targets_.push_back(
           {static_cast<std::uint8_t>(tag), tagged_[tag - 1], callee, handler.value_or(0)});
-      layout_.arguments = std::max(layout_.arguments, callee.parameters.size());
+      layout_.arguments = std::max(layout_.arguments, WidenedCount(callee.parameters));
     }
     data_ += pairs;
   }

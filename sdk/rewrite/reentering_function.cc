@@ -8,6 +8,7 @@
 #include "loops.h"
 #include "module_writer.h"
 #include "resume_plan.h"
+#include "stack_effects.h"
 
 namespace backtab {
 namespace {
@@ -41,8 +42,6 @@ class ReenteringWriter : CodeWriter {
   }
 
  private:
-  static constexpr std::uint8_t kSplat64 = 0x12, kExtractLane64 = 0x1d, kReplaceLane64 = 0x1e;
-
   using Instructions = std::span<const Instruction>;
 
   // The loop with which `rest` begins, if it is nested and short, and has no calls or loops.

@@ -9,6 +9,9 @@
 
 namespace backtab {
 
+// These follow kVectorPrefix.
+enum LaneOpcode : std::uint8_t { kSplat64 = 0x12, kExtractLane64 = 0x1d, kReplaceLane64 = 0x1e };
+
 struct StackEffect {
   std::uint8_t operands;
   std::uint8_t result;  // a ValueType, or kNoResult

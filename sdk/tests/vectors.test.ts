@@ -13,6 +13,7 @@ import {
 import { longOnly } from '../../tests/support/settings.ts';
 
 const source = join(programs, 'vectors.c');
+const runProgram = [join(root, 'backtab'), 'run', '--runtime=node', 'a.wasm'];
 
 for (const [flags, hasVectors] of [
   ['-O2', true],
@@ -38,3 +39,19 @@ test('races between neighbors are found if only the link has -fsimulation', long
     assert.match(stdout + stderr, /Assertion failed/, race);
   }
 });
+
+for (const [flags, level] of [
+  ['-O2 -g', {}],
+  ['-O0', longOnly],
+  ['-O2 -fsimulation', longOnly],
+  ['-O3 -flto -fwrite-barriers -fconservative-gc', longOnly],
+] as const) {
+  test(`vectors survive all passes: ${flags}`, level, async (t) => {
+    const options = { cwd: temporaryDirectory(t) };
+    const program = join(programs, 'live_vectors.cc');
+    await runOk('c++', ['-O1', '-pthread', program], options);
+    await runOk(drivers.cxx, [...flags.split(' '), program, '-o', 'a.wasm'], options);
+    const expected = await runOk(join(options.cwd, 'a.out'), []);
+    assert.equal((await runOk(process.execPath, runProgram, options)).stdout, expected.stdout);
+  });
+}
