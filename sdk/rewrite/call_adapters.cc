@@ -23,6 +23,18 @@ bool ConvertInteger(std::string& code, char from, char to) {
   return true;
 }
 
+// Converts between a vector with one lane and that lane, which code without SIMD passes instead.
+bool ConvertLane(std::string& code, char from, char to) {
+  constexpr std::uint8_t kSplat32 = 0x11, kExtractLane32 = 0x1b;
+  if (to == kV128) {
+    AppendInstruction(code, kVectorPrefix, kSplat32 + (kI32 - from));
+  } else if (from == kV128) {
+    AppendInstruction(code, kVectorPrefix, kExtractLane32 + 2 * (kI32 - to));
+    AppendBytes(code, {0});
+  }
+  return from == kV128 || to == kV128;
+}
+
 bool IsSignatureOfC(const Signature& signature, bool is_variadic) {
   return signature.results.size() <= 1 && (!is_variadic || signature.parameters.ends_with(kI32)) &&
          std::ranges::all_of(signature.parameters + signature.results,
@@ -62,6 +74,13 @@ std::size_t StoreArguments(std::string& code, const AdaptedCall& adapted, std::s
 
 }  // namespace
 
+bool DiffersInVectors(const AdaptedCall& adapted) {
+  const auto has_vector = [](const Signature& signature) {
+    return (signature.parameters + signature.results).find(kV128) != std::string::npos;
+  };
+  return has_vector(adapted.call) != has_vector(adapted.definition);
+}
+
 std::optional<std::string> BodyOfCallAdapter(const AdaptedCall& adapted,
                                              std::uint64_t stack_pointer) {
   const Signature& call = adapted.call;
@@ -70,8 +89,16 @@ std::optional<std::string> BodyOfCallAdapter(const AdaptedCall& adapted,
       !IsSignatureOfC(definition, adapted.is_variadic_definition)) {
     return std::nullopt;
   }
-  // Code without SIMD returns a vector through a hidden argument.
-  if (call.results.ends_with(kV128) != definition.results.ends_with(kV128)) return std::nullopt;
+  // libc++'s algorithms have such vectors. With more lanes, the types do not tell their width.
+  const bool has_single_lanes = DiffersInVectors(adapted) &&
+                                call.parameters.size() == definition.parameters.size() &&
+                                call.results.size() == definition.results.size();
+  const auto convert = [has_single_lanes](std::string& code, char from, char to) {
+    return ConvertInteger(code, from, to) || (has_single_lanes && ConvertLane(code, from, to));
+  };
+  // Code without SIMD returns a longer vector through a hidden argument.
+  if (!has_single_lanes && call.results.ends_with(kV128) != definition.results.ends_with(kV128))
+    return std::nullopt;
   // The numbers of fixed arguments. The local `given` has the address of the others.
   const std::size_t given = call.parameters.size() - (adapted.is_variadic_call ? 1 : 0);
   const std::size_t taken = definition.parameters.size() - (adapted.is_variadic_definition ? 1 : 0);
@@ -85,7 +112,7 @@ std::optional<std::string> BodyOfCallAdapter(const AdaptedCall& adapted,
     const char type = definition.parameters[i];
     if (i < given) {
       AppendInstruction(code, kLocalGet, i);
-      if (!ConvertInteger(code, call.parameters[i], type)) return std::nullopt;
+      if (!convert(code, call.parameters[i], type)) return std::nullopt;
     } else if (adapted.is_variadic_call) {
       loaded = AlignedOffset(loaded, SizeOf(type));
       AppendInstruction(code, kLocalGet, given);
@@ -98,7 +125,7 @@ std::optional<std::string> BodyOfCallAdapter(const AdaptedCall& adapted,
   if (adapted.is_variadic_definition) PushLocalPlus(code, given, loaded);
   AppendInstruction(code, kCall, adapted.callee);
   if (call.results.empty() || definition.results.empty() ||
-      !ConvertInteger(code, definition.results[0], call.results[0])) {
+      !convert(code, definition.results[0], call.results[0])) {
     if (!definition.results.empty()) AppendBytes(code, {kDrop});
     if (!call.results.empty()) AppendZero(code, call.results[0]);
   }

@@ -27,6 +27,9 @@ struct AdaptedCall {
   bool is_variadic_definition = false;
 };
 
+// Whether only one side has vectors, as when the other was compiled without SIMD.
+bool DiffersInVectors(const AdaptedCall& adapted);
+
 // Returns nothing for a call that cannot work, such as one with an integer for a double.
 std::optional<std::string> BodyOfCallAdapter(const AdaptedCall& adapted,
                                              std::uint64_t stack_pointer);

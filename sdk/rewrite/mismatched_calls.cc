@@ -38,9 +38,9 @@ class MismatchedCallWriter : ModuleEditor {
                        const std::vector<std::string>& libraries)
       : ModuleEditor(module), symbols_(symbols), libraries_(libraries), records_(module) {}
 
-  std::optional<std::string> Run(std::string& note) {
+  std::optional<std::string> Run(std::string& note, std::string& problem) {
     if (!Open()) return std::nullopt;
-    AdaptStubs();
+    AdaptStubs(problem);
     AdaptThunks(note);
     AdaptUnits();
     if (targets_.empty() && targets_in_.empty()) return std::nullopt;
@@ -90,7 +90,7 @@ class MismatchedCallWriter : ModuleEditor {
     return AddFunction("adapt:" + std::string(name), adapted.call, *body);
   }
 
-  void AdaptStubs() {
+  void AdaptStubs(std::string& problem) {
     if (!Seek(kExports)) return;
     List([&] {
       const std::string_view name = Text();
@@ -108,6 +108,13 @@ class MismatchedCallWriter : ModuleEditor {
       }
       stubs_[stub] = callee->second;
       const AdaptedCall adapted = CallOf(stub, callee->second);
+      // A build's check for a function calls it as `char f()`, and only has to link.
+      if (DiffersInVectors(adapted) && adapted.call != Signature{{}, {kI32}} &&
+          !BodyOfCallAdapter(adapted, 0)) {
+        problem = std::string(name) +
+                  " passes vectors between files with and without SIMD; recompile the files of "
+                  "earlier releases, or compile all files with -mno-simd128";
+      }
       // It may be variadic, and would take an argument for the address of the others. A recorded
       // call has been checked for that.
       const std::string& parameters = adapted.definition.parameters;
@@ -319,8 +326,8 @@ std::string WithoutWarningsAboutMain(std::string messages) {
 
 std::optional<std::string> WithMismatchedCalls(std::string_view module, const Symbols& symbols,
                                                const std::vector<std::string>& libraries,
-                                               std::string& note) {
-  return MismatchedCallWriter(module, symbols, libraries).Run(note);
+                                               std::string& note, std::string& problem) {
+  return MismatchedCallWriter(module, symbols, libraries).Run(note, problem);
 }
 
 }  // namespace backtab

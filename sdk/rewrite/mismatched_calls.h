@@ -32,10 +32,10 @@ std::set<std::string> MismatchedFunctions(std::string_view messages, std::string
 std::string WithoutWarningsAboutMain(std::string messages);
 
 // Returns nothing for a module that has no such calls or is not understood. Sets `note` if a call
-// without a prototype will trap.
+// without a prototype will trap, and `problem` if the program must not be linked.
 std::optional<std::string> WithMismatchedCalls(std::string_view module, const Symbols& symbols,
                                                const std::vector<std::string>& libraries,
-                                               std::string& note);
+                                               std::string& note, std::string& problem);
 
 }  // namespace backtab
 

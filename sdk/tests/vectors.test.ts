@@ -55,3 +55,20 @@ for (const [flags, level] of [
     assert.equal((await runOk(process.execPath, runProgram, options)).stdout, expected.stdout);
   });
 }
+
+for (const [side, first, second] of [
+  ['caller', '-DMAIN', '-UMAIN'],
+  ['callee', '-UMAIN', '-DMAIN'],
+] as const) {
+  test(`a ${side} without SIMD passes one lane, and is refused with more`, longOnly, async (t) => {
+    const options = { cwd: temporaryDirectory(t) };
+    const link = async (lanes: number) => {
+      const file = [`-DLANES=${lanes}`, join(programs, 'mixed_vectors.cc')];
+      await runOk(drivers.cxx, [...file, first, '-mno-simd128', '-c', '-o', 'old.o'], options);
+      return runOk(drivers.cxx, [...file, second, 'old.o', '-o', 'a.wasm'], options);
+    };
+    await link(1);
+    await runOk(process.execPath, runProgram, options);
+    await assert.rejects(link(4), /Sum.* with and without SIMD; recompile/);
+  });
+}
