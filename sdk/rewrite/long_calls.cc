@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -17,7 +18,11 @@ class LongCallFinder : ModuleEditor {
  public:
   LongCallFinder(std::string_view module, const Symbols& symbols,
                  const std::set<std::uint64_t>& allowed)
-      : ModuleEditor(module), symbols_(symbols), allowed_(allowed) {}
+      : ModuleEditor(module),
+        symbols_(symbols),
+        allowed_(allowed),
+        pthread_create_(symbols.FindFunction("pthread_create")),
+        thrd_create_(symbols.FindFunction("thrd_create")) {}
 
   std::set<std::uint64_t> Run() {
     for (const char* name : {"main", "__main_argc_argv", "__original_main"}) {
@@ -28,7 +33,10 @@ class LongCallFinder : ModuleEditor {
     nodes_.resize(function_types().size());
     for (const TableEntry& entry : ReadTableEntries()) by_pointer_[entry.pointer] = entry.function;
     if (!ReadFunctions()) return {};
-    for (const auto& [pointer, function] : by_pointer_) Reach(function, kDistanceOfTable);
+    for (const auto& [pointer, function] : by_pointer_) {
+      if (IsThreadOfLibcxx(function)) pending_.insert({0, function});
+      Reach(function, kDistanceOfTable);
+    }
     if (const auto constructors = symbols_.FindFunction("__wasm_call_ctors"))
       Reach(*constructors, kDistanceOfTable);
     return ChooseNearest();
@@ -39,6 +47,7 @@ class LongCallFinder : ModuleEditor {
   static constexpr std::size_t kBudget = 32'768;
   static constexpr std::size_t kLargestCharge = kBudget / 4;
   static constexpr std::size_t kLargestFunction = 2 * kBudget;
+  static constexpr std::size_t kLargestEntry = 8 * kBudget;
 
   // A call has the distance 1, and more for each sign that its callee runs often.
   static constexpr std::size_t kDistanceOfLoop = 2;
@@ -49,6 +58,7 @@ class LongCallFinder : ModuleEditor {
     std::vector<std::pair<std::uint64_t, std::size_t>> callees;  // with their distances
     std::size_t callers = 0;
     std::size_t size = 0;
+    bool starts_thread = false;
     bool has_loop = false;
     bool is_interpreter = false;
     bool is_optimized = false;
@@ -66,6 +76,10 @@ class LongCallFinder : ModuleEditor {
     nodes_[function_].size = end - position_;
     open_ = {OpenBlock{}};
     ModuleReader::ReadFunction(place, end);
+    for (const std::uint64_t function : std::exchange(addressed_, {})) {
+      if (nodes_[function_].starts_thread && SignatureOf(function) == Signature{{kI32}, {kI32}})
+        pending_.insert({0, function});
+    }
   }
 
   void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
@@ -87,8 +101,9 @@ class LongCallFinder : ModuleEditor {
     constexpr std::size_t kSizeOfRelocation = 5;
     const std::size_t begin = position_;
     const std::uint64_t value = Number();
-    if (position_ - begin == kSizeOfRelocation && by_pointer_.contains(value))
-      AddCall(by_pointer_[value]);
+    if (position_ - begin != kSizeOfRelocation || !by_pointer_.contains(value)) return;
+    addressed_.push_back(by_pointer_[value]);
+    AddCall(addressed_.back());
   }
 
   void ReadSwitch() {
@@ -109,12 +124,22 @@ class LongCallFinder : ModuleEditor {
   void AddCall(std::uint64_t callee) {
     if (callee >= nodes_.size()) return;
     ++nodes_[callee].callers;
+    nodes_[function_].starts_thread |= callee == pthread_create_ || callee == thrd_create_;
     nodes_[function_].callees.emplace_back(callee, 1 + open_.back().loops * kDistanceOfLoop);
   }
 
   std::string_view FileOf(std::uint64_t function) const {
     const auto found = symbols_.functions().find(function);
     return found == symbols_.functions().end() ? "" : found->second.file;
+  }
+
+  // The function of a std::thread or of std::async, into which a lambda is inlined.
+  bool IsThreadOfLibcxx(std::uint64_t function) const {
+    const auto found = symbols_.functions().find(function);
+    if (found == symbols_.functions().end()) return false;
+    const std::string_view name = found->second.symbol;
+    return name.starts_with("_ZNSt3__114__thread_proxy") ||
+           (name.starts_with("_ZNSt3__119__async_assoc_state") && name.ends_with("9__executeEv"));
   }
 
   void Reach(std::uint64_t function, std::size_t distance) {
@@ -124,13 +149,13 @@ class LongCallFinder : ModuleEditor {
     pending_.insert({distance, function});
   }
 
-  bool IsCandidate(std::uint64_t function) const {
+  bool IsCandidate(std::uint64_t function, bool is_entry) const {
     const Node& node = nodes_[function];
     const bool is_of_rust_std = FileOf(function).find("/lib/rustlib/") != std::string_view::npos;
     // An interpreter itself is changed if its code may move.
     if (node.is_interpreter && (!keeps_offsets() || IsLinkedWithStubs(symbols_.link_map())))
       return false;
-    return node.has_loop && node.size <= kLargestFunction &&
+    return node.has_loop && node.size <= (is_entry ? kLargestEntry : kLargestFunction) &&
            (node.is_optimized || !keeps_offsets()) && allowed_.contains(function) &&
            !is_of_rust_std;
   }
@@ -143,16 +168,19 @@ class LongCallFinder : ModuleEditor {
       pending_.erase(pending_.begin());
       if (function >= nodes_.size() || std::exchange(nodes_[function].is_reached, true)) continue;
       for (const auto& [callee, more] : nodes_[function].callees) Reach(callee, distance + more);
-      if (!IsCandidate(function)) continue;
+      if (!IsCandidate(function, distance == 0)) continue;
       chosen.insert(function);
-      used += std::min(nodes_[function].size, kLargestCharge);
+      if (distance > 0) used += std::min(nodes_[function].size, kLargestCharge);
     }
     return chosen;
   }
 
   const Symbols& symbols_;
   const std::set<std::uint64_t>& allowed_;
-  std::vector<Node> nodes_;  // by function
+  const std::optional<std::uint64_t> pthread_create_;
+  const std::optional<std::uint64_t> thrd_create_;
+  std::vector<std::uint64_t> addressed_;  // by the function that is being read
+  std::vector<Node> nodes_;               // by function
   std::map<std::uint64_t, std::uint64_t> by_pointer_;
   std::set<std::pair<std::size_t, std::uint64_t>> pending_;  // distances and functions
   std::vector<OpenBlock> open_;

@@ -1,8 +1,9 @@
 // Guesses which functions may spend a long time in the loops of a single call.
 //
 // Any function with a loop may, and in a small program all are chosen. Since each gets a copy
-// (first_calls.h), a large program has room only for those that are nearest to `main` in the call
-// graph. Taking a function's address counts as calling it, which finds the functions of threads.
+// (first_calls.h), a large program has room only for those that are nearest to an entry in the call
+// graph. The entries are `main` and the functions of threads, which are outside the budget. Taking
+// a function's address counts as calling it.
 
 #ifndef BACKTAB_SDK_REWRITE_LONG_CALLS_H_
 #define BACKTAB_SDK_REWRITE_LONG_CALLS_H_

@@ -12,6 +12,7 @@ import {
   runOk,
   temporaryDirectory,
 } from '../../tests/support/sdk.ts';
+import { longOnly } from '../../tests/support/settings.ts';
 
 const timeout = 300_000;
 
@@ -96,6 +97,15 @@ for (const flags of [
     if (flags.endsWith('-g')) await expectFrame(program, 'long_loops.cc', 'main', 'the trap');
   });
 }
+
+test('main and threads reach optimized code in a large program', longOnly, async (t) => {
+  const tiersOf = await traceTiers(
+    await compile(t, 'large_entries.cc', '-O2 -g -fno-preempt-loops'),
+  );
+  for (const name of ['main', 'Posix', '__thread_proxy', '__execute']) {
+    assert.match(tiersOf(name), /~\*/, name);
+  }
+});
 
 for (const [flags, why] of [
   ['-O2 --plain-exit', 'old hosts have no tail calls'],
