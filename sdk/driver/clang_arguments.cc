@@ -59,6 +59,7 @@ void AppendSimdOptions(const CommandLine& command, std::vector<std::string>& lis
     return std::ranges::count(command.arguments, option) > 0;
   };
   if (has("-msimd128") || has("-mno-simd128") || has("-mrelaxed-simd")) return;
+  if (has("-mcpu=bleeding-edge")) return;  // It includes -msimd128.
   // Programs take the macro for Emscripten: xxHash would include <arm_neon.h>.
   Append(list, {"-msimd128", "-U__wasm_simd128__"});
   // Joining the accesses to neighboring variables would hide their races from the simulator, which

@@ -18,6 +18,7 @@ const runProgram = [join(root, 'backtab'), 'run', '--runtime=node', 'a.wasm'];
 for (const [flags, hasVectors] of [
   ['-O2', true],
   ['-O2 -msimd128 -DEXPECTS_MACRO', true],
+  ['-O2 -mcpu=bleeding-edge -DEXPECTS_MACRO', true],
   ['-mno-simd128 -O2', false],
   ['-fsimulation -O2', false],
   ['-fsanitize=address -O2', false],
