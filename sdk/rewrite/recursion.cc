@@ -266,7 +266,9 @@ class DepthCheckWriter : ModuleEditor {
   }
 
   void AppendCall(std::string& code, const Check& check) const {
-    if (check.callee < first_type_) return AppendInstruction(code, kCall, check.callee);
+    // With room for the number of a wrapper (first_calls.h).
+    const std::size_t room = keeps_offsets() ? 3 : 1;
+    if (check.callee < first_type_) return AppendInstruction(code, kCall, check.callee, room);
     if (check.cast_check) AppendInstruction(code, kCall, *check.cast_check);
     AppendInstruction(code, kCallIndirect, check.callee - first_type_);
     AppendBytes(code, {0});
