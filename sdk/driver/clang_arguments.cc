@@ -100,8 +100,14 @@ void InsertSimdLibrary(const std::string& runtime, const CommandLine& command,
     if (argument == "-msimd128" || argument == "-mno-simd128") has_simd = argument == "-msimd128";
   }
   if (!has_simd || command.passes.simulation || command.sanitizers.address) return;
-  // Among the user's arguments, -x would turn a path into a source file.
   const auto place = std::ranges::find(list, "-lc");
+  bool is_whole = false;
+  for (auto each = list.begin(); each != place; ++each) {
+    const size_t found = each->rfind("-whole-archive");
+    if (found != std::string::npos) is_whole = !each->substr(0, found).ends_with("-no");
+  }
+  if (is_whole) return;  // The C library then brings its own functions of these names.
+  // Among the user's arguments, -x would turn a path into a source file.
   list.insert(place, place == list.end() ? runtime + "simd/libc.a" : "-l:simd/libc.a");
 }
 
