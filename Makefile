@@ -260,7 +260,7 @@ bench-page:
 
 # Each version formats otherwise; Debian 12 and 13 both have this one.
 clang_format := clang-format-19
-cpp_files = $(shell git ls-files '*.cc' '*.h' '*.c')
+cpp_files = $(shell git ls-files '*.cc' '*.h' '*.c' '*.inc')
 lint format: | setup-tests
 # Tests import the package by its name.
 shim/dist/types/index.d.ts:

@@ -7,7 +7,8 @@
 #include <unistd.h>
 
 int main(void) {
-  mmap(NULL, 1 << 20, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (mmap(NULL, 1 << 20, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0) == MAP_FAILED)
+    return 1;
   void *block = malloc(500);
   const uintptr_t address = (uintptr_t)block;
   free(block);

@@ -1,6 +1,10 @@
 // Two files, with and without -DMAIN, that pass vectors with LANES lanes.
 #include <algorithm>
 
+#ifndef LANES
+#define LANES 1
+#endif
+
 template <typename T>
 using Vector [[gnu::vector_size(LANES * sizeof(T))]] = T;
 
