@@ -45,6 +45,7 @@ export interface StartMessage {
   readonly node: NamedNode;
   /** Files to write before the program starts, by absolute guest path. */
   readonly files: Readonly<Record<string, Uint8Array>>;
+  readonly syncsFiles?: boolean | undefined;
   /** The address of the module for networks across machines. */
   readonly natsUrl: string;
   readonly layerUrls: LayerUrls;

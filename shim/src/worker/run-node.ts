@@ -40,6 +40,8 @@ export interface NodeParts {
   readonly clock?: SteppedClock | undefined;
   /** Written before the program starts: absolute guest path → contents. */
   readonly files: Readonly<Record<string, Uint8Array>>;
+  /** Whether they are durable before it starts. A tab that takes over does not write them again. */
+  readonly syncsFiles?: boolean | undefined;
   /** Removed before those are written. */
   readonly staleFiles?: readonly string[];
   /** Ends the program as if it had exited. Its reason is the status. */
@@ -144,6 +146,7 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
   for (const path of parts.staleFiles ?? []) await mounts.remove(path);
   await mounts.makeMountPoints();
   await mounts.write(parts.files);
+  if (parts.syncsFiles === true) await Promise.all(mounts.disks.map((disk) => disk.flush()));
   const { cwd } = parts.cli;
   // A kernel would start in `/` instead.
   if (cwd !== '/' && !(await mounts.isDirectory(cwd)))

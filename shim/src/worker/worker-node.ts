@@ -229,7 +229,7 @@ export class WorkerNode {
   }
 
   #prepare(
-    { program, node, files, natsUrl, tunnel, relayed, server }: StartMessage,
+    { program, node, files, syncsFiles, natsUrl, tunnel, relayed, server }: StartMessage,
     signal: AbortSignal,
   ): NodeParts {
     const host = this.#host;
@@ -297,6 +297,7 @@ export class WorkerNode {
       },
       ...(server?.replaceable && { ...server.replaceable, halt: this.#halt.signal }),
       files,
+      syncsFiles,
       outputs: node.outputs,
       http: node,
       direct: this.#shell.directConnector?.(host, node.connect ?? [], signal),
