@@ -36,6 +36,8 @@ export interface Network extends JoiningSockets {
    * @param input - An `http:` URL whose host is a node's name or address, or a `Request` with one.
    * @param init - The method, headers, body, signal and redirect mode.
    * @throws TypeError if there is no response. If the connection failed, `cause` is a `NetError`.
+   *   If it was lost after the request was sent, `code` is `ERR_OUTCOME_UNKNOWN`. A request for a shared node waits
+   *   for up to a minute while that node has no listener.
    */
   fetch(input: string | URL | Request, init?: RequestInit): Promise<Response>;
   /** Lists every node with its listeners, connections and counters. */

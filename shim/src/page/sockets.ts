@@ -7,6 +7,7 @@ import {
 import type { Reach } from '../net/carrier/reach.ts';
 import type { LockHolder } from '../host/locks.ts';
 import type { Connect } from '../net/http/client.ts';
+import { whileExpected } from '../net/directory/expected.ts';
 import { Stack } from '../net/stack.ts';
 import { connectSocket } from '../net/tcp/connect.ts';
 
@@ -62,6 +63,13 @@ export function joiningSockets(
   };
   return {
     sockets,
-    connect: async (origin, signal) => connectSocket(await join(), origin, signal),
+    connect: async (origin, signal, isRetry) => {
+      const stack = await join();
+      const connect = () => connectSocket(stack, origin, signal);
+      const socket = await (isRetry === true
+        ? connect()
+        : whileExpected(host, network, origin.host, connect));
+      return Object.assign(socket, { node: stack.nodeOf(socket.connection) });
+    },
   };
 }

@@ -2,6 +2,8 @@ import { formatSocketAddress, hostNumber, parseAddress } from '../net/address.ts
 import { nodeAddress, type DirectoryNode, type Snapshot } from '../net/directory/directory.ts';
 import type { GatewayError } from './gateway.ts';
 
+const UNKNOWN = 'The request’s outcome is unknown.';
+
 /** What is wrong, and what can be done about it; a sentence or two each. */
 export interface Explanation {
   readonly cause: string;
@@ -48,13 +50,13 @@ export function explain({ site, code, message }: GatewayError, directory: Snapsh
       };
     case undefined:
       return {
-        cause: `The response from “${host}” on port ${port} is not usable HTTP: ${message}.`,
+        cause: `The response from “${host}” on port ${port} is not usable HTTP: ${message}. ${UNKNOWN}`,
         remedy:
           'Check that this port belongs to a web server, and check the configuration and output of that server.',
       };
     default:
       return {
-        cause: `The connection to “${host}” was lost before a response arrived: ${message}.`,
+        cause: `The connection to “${host}” was lost before a response arrived: ${message}. ${UNKNOWN}`,
         remedy: 'The node may have exited. Check its output, and restart it.',
       };
   }

@@ -15,8 +15,12 @@ export interface Origin {
   readonly port: number;
 }
 
-/** Makes a connected socket, or rejects with the signal's reason. */
-export type Connect = (origin: Origin, signal: AbortSignal) => Promise<HttpSocket>;
+/** Makes a connected socket, or rejects with the signal's reason. A retry does not wait for the node. */
+export type Connect = (
+  origin: Origin,
+  signal: AbortSignal,
+  isRetry?: boolean,
+) => Promise<HttpSocket>;
 
 /** Timeouts in milliseconds. By default there are none. */
 export interface Timeouts {
@@ -33,6 +37,8 @@ export interface SendOptions {
   /** Cancels the request until the response's head has arrived. Later, cancel the response's body. */
   readonly signal?: AbortSignal | undefined;
   readonly timeouts?: Timeouts | undefined;
+  /** Called before the first byte is sent. From then on, the server may act on the request. */
+  readonly onsending?: (() => void) | undefined;
   /** Called when the request has been sent completely, or with the reason why it never will be. */
   readonly onsent?: ((error?: Error) => void) | undefined;
 }
@@ -84,6 +90,11 @@ export class HttpClient {
           options.signal?.throwIfAborted();
           const isLost = !(error instanceof HttpError) || error.failure === 'incomplete';
           if (idle.hasAnswered || !isLost) throw error;
+          if (idle.node !== undefined) {
+            const next = await this.#reconnect(origin, options, idle.node);
+            if (next === undefined) throw error;
+            return await this.#exchange(key, next, request, options);
+          }
         }
       }
       // Other requests must not be retried, so they avoid that race by using a new connection. The
@@ -97,14 +108,35 @@ export class HttpClient {
     }
   }
 
-  async #connect(origin: Origin, { signal, timeouts }: SendOptions): Promise<HttpConnection> {
+  /** Resolves to undefined if the node has ended. It may have acted on the request, so its successor must not get it. */
+  async #reconnect(
+    origin: Origin,
+    options: SendOptions,
+    node: string,
+  ): Promise<HttpConnection | undefined> {
+    const connection = await this.#connect(origin, options, true).catch(() => undefined);
+    if (connection?.node === node) return connection;
+    connection?.close();
+    options.signal?.throwIfAborted();
+    return undefined;
+  }
+
+  async #connect(
+    origin: Origin,
+    { signal, timeouts }: SendOptions,
+    isRetry = false,
+  ): Promise<HttpConnection> {
     const timeout = new AbortController();
     const stopTimer = afterTimeout(this.#host, timeouts?.connectMs, () => {
       timeout.abort(new HttpError('connect-timeout', 'the server did not accept the connection'));
     });
     try {
       const either = AbortSignal.any(signal ? [signal, timeout.signal] : [timeout.signal]);
-      return new HttpConnection(this.#host, await this.#connectSocket(origin, either), 'response');
+      return new HttpConnection(
+        this.#host,
+        await this.#connectSocket(origin, either, isRetry),
+        'response',
+      );
     } finally {
       stopTimer();
     }
@@ -114,12 +146,13 @@ export class HttpClient {
     key: string,
     connection: HttpConnection,
     request: HttpRequest,
-    { signal, timeouts, onsent }: SendOptions,
+    { signal, timeouts, onsending, onsent }: SendOptions,
   ): Promise<HttpResponse> {
     const message = wireMessage(request);
     let isSending = true;
     let bodyError: Error | undefined;
     const end = (): void => (isSending ? connection.reset() : connection.close());
+    onsending?.();
     connection.expect(request.method);
     const sending = sendMessage(connection.tcp, message).then(
       () => void (isSending = false),

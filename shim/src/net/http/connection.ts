@@ -7,7 +7,10 @@ import { MessageParser, type Head, type HttpEvent } from './parser.ts';
 import { untilAny } from './wait.ts';
 
 /** What HTTP needs of a socket. */
-export type HttpSocket = Pick<ConnectedSocket, 'connection' | 'over' | 'close'>;
+export type HttpSocket = Pick<ConnectedSocket, 'connection' | 'over' | 'close'> & {
+  /** The id of the peer's node, which a restart changes. */
+  readonly node?: string | undefined;
+};
 
 /** The end of the peer's stream. */
 const endOfStream = { type: 'closed' } as const;
@@ -18,6 +21,8 @@ export class HttpConnection {
   /** Whether bytes have arrived since {@link expect}. */
   hasAnswered = false;
   readonly #host: Host;
+  /** As that of its socket. */
+  readonly node: string | undefined;
   readonly #socket: HttpSocket;
   readonly #reads: 'request' | 'response';
   readonly #parser: MessageParser;
@@ -34,6 +39,7 @@ export class HttpConnection {
     this.#host = host;
     this.tcp = socket.connection;
     this.#socket = socket;
+    this.node = socket.node;
     this.#reads = reads;
     this.#parser = new MessageParser(host, reads);
   }

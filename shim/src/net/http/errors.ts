@@ -1,3 +1,5 @@
+import { NetError } from '../errors.ts';
+
 /** The ways in which an HTTP exchange fails although the network works. */
 export type HttpFailure =
   /** The message is not valid HTTP. */
@@ -43,4 +45,11 @@ export function incomplete(kind: 'request' | 'response'): HttpError {
 /** The error of a body whose sender has paused for longer than the timeout. */
 export function stalled(): HttpError {
   return new HttpError('read-timeout', 'its body did not continue in time');
+}
+
+/** Whether an error says that the connection has ended. */
+export function isLoss(error: unknown): boolean {
+  return (
+    error instanceof NetError || (error instanceof HttpError && error.failure === 'incomplete')
+  );
 }

@@ -2,7 +2,7 @@
 import type { Host } from '../../host/host.ts';
 import { HttpClient, type Connect } from './client.ts';
 import { codingsOf, decoded } from './codings.ts';
-import { asError, HttpError } from './errors.ts';
+import { asError, HttpError, isLoss } from './errors.ts';
 import { contentLengthOf, valuesOf, type HttpRequest, type HttpResponse } from './message.ts';
 import { bodyFromStream, streamFromBody } from './web-streams.ts';
 
@@ -41,9 +41,11 @@ export function createFetch(host: Host, connect: Connect): Fetch {
     const request = new Request(input, stream === undefined ? init : { ...init, body: null });
     const { signal, redirect } = request;
     let hop = await firstHop(request, init.headers, stream);
+    let sent = 0;
+    const options = { signal, onsending: () => void sent++ };
     try {
       for (let redirects = 0; ; redirects++) {
-        const response = await client.send(originOf(hop.url), requestOf(hop), { signal });
+        const response = await client.send(originOf(hop.url), requestOf(hop), options);
         const [location] = valuesOf(response.headers, 'location');
         const isRedirect = redirectStatuses.includes(response.status) && location !== undefined;
         if (!isRedirect || redirect === 'manual') {
@@ -56,7 +58,10 @@ export function createFetch(host: Host, connect: Connect): Fetch {
       }
     } catch (cause) {
       signal.throwIfAborted();
-      throw new TypeError(`cannot fetch ${hop.url.href}: ${asError(cause).message}`, { cause });
+      const message = `cannot fetch ${hop.url.href}: ${asError(cause).message}`;
+      if (sent === 0 || !isLoss(cause)) throw new TypeError(message, { cause });
+      const error = new TypeError(`${message}; the request's outcome is unknown`, { cause });
+      throw Object.assign(error, { code: 'ERR_OUTCOME_UNKNOWN' });
     }
   };
 }
