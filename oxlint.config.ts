@@ -9,6 +9,7 @@ const places = [
   'nodejs',
   'sim',
   'server',
+  'sharing',
   'stack',
   'test-runners',
   'common',

@@ -15,16 +15,19 @@ import { pruneTypes } from './prune-types.ts';
 import { buildServiceWorker } from './service-worker.mjs';
 import { buildWorker } from './worker.mjs';
 
-/** Leaves the code of `Network.fetch` to a file of its own, which a page loads on its first call. */
-const separateFetch = (path: string): Plugin => ({
-  name: 'separate-fetch',
+/** Leaves a module to a file of its own, which a page loads at its first use. */
+const separate = (filter: RegExp, path: string): Plugin => ({
+  name: 'separate',
   setup: (bundler) =>
-    bundler.onResolve({ filter: /\/http\/fetch\.ts$/ }, ({ kind }) =>
+    bundler.onResolve({ filter }, ({ kind }) =>
       kind === 'dynamic-import' ? { path, external: true } : undefined,
     ),
 });
 
+const separateFetch = (path: string): Plugin => separate(/\/http\/fetch\.ts$/, path);
+
 const FETCH = 'shim/src/net/http/fetch.ts';
+const SHARING = 'shim/src/sharing/index.ts';
 const SERVER = 'shim/src/server/index.ts';
 
 const runtime = await bundle({
@@ -34,10 +37,11 @@ const runtime = await bundle({
     adapt: 'shim/src/wasi/adapt.ts',
     nats: 'shim/src/net/carrier/nats/index.ts',
     fetch: FETCH,
+    sharing: SHARING,
     sim: 'shim/src/sim/index.ts',
   },
   outdir: 'shim/dist',
-  plugins: [separateFetch('./fetch.js')],
+  plugins: [separateFetch('./fetch.js'), separate(/\/sharing\/index\.ts$/, './sharing.js')],
   external: ['node:*'],
 });
 // They import the runtime by name, so a page has one copy of it.
@@ -59,7 +63,10 @@ const nodeRuntime = await Promise.all([
       ...forNode,
       ...format,
       entryPoints: { node: 'shim/src/nodejs/index.ts' },
-      plugins: [separateFetch('./node-fetch.cjs')],
+      plugins: [
+        separateFetch('./node-fetch.cjs'),
+        separate(/\/sharing\/index\.ts$/, './node-sharing.cjs'),
+      ],
     }),
   ),
   ...[nodeModule, nodeScript].map((format) =>
@@ -114,7 +121,12 @@ const nodeRuntime = await Promise.all([
     bundle({ ...forRunners, ...format, entryPoints: { 'test-node': `${RUNNERS}/index.ts` } }),
   ),
   // The platform makes esbuild list the exports, so that an ES module can import them.
-  bundle({ ...forNode, ...nodeScript, platform: 'node', entryPoints: { 'node-fetch': FETCH } }),
+  bundle({
+    ...forNode,
+    ...nodeScript,
+    platform: 'node',
+    entryPoints: { 'node-fetch': FETCH, 'node-sharing': SHARING },
+  }),
 ]);
 writeRequireEntry('shim/dist');
 writeRequireEntry('shim/dist', 'server-');

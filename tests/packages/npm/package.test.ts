@@ -48,6 +48,7 @@ test('the packed npm package holds its modules and its types, and nothing else',
     'dist/adapt.js',
     'dist/nats.js',
     'dist/fetch.js',
+    'dist/sharing.js',
     'package.json',
   ]) {
     assert.ok(paths.includes(path), path);
