@@ -56,6 +56,7 @@ export { compileFile, storeCodeIn } from './nodejs/stored-code.ts';
 export { startSpareThread } from './nodejs/threads.ts';
 
 export { reuseWorkers } from './page/worker-pool.ts';
+export { stackLock, takeTurn, watchPage } from './sharing/turn.ts';
 
 export { replaceFile } from './server/replace-file.ts';
 export { decodeSnapshot } from './server/snapshot-file.ts';

@@ -81,6 +81,22 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
    */
   readonly workerUrl?: URL | string;
   /**
+   * Runs one copy of the program for all tabs and workers of the origin. When its tab goes, another starts it again
+   * on the same disks, without writing `files` to them. Calls with the same `network` and `name` get handles of the
+   * same program. The default name is that of its disk, or else of its file.
+   *
+   * - `kill()` releases only this handle. Any signal but `SIGKILL` goes to the program.
+   * - When the program ends by itself, `exited` resolves in every tab, and nothing restarts it.
+   * - Each handle gets the output from the last 64 KiB on. There is no backpressure: a handle keeps the last 1 MiB
+   *   that it has not read. Each can write to `stdin`, and close it for all.
+   * - `trace`, `progress` and `console.enterRawMode` are called only in the tab that runs it.
+   */
+  readonly shared?: boolean | undefined;
+  /** Aborting it calls `kill()`, also after the program has started. */
+  readonly signal?: AbortSignal | undefined;
+  /** Whether `files` are durable before the program starts. @internal */
+  readonly syncsFiles?: boolean;
+  /**
    * The address of the tool's WebSocket by which clients of published ports come.
    *
    * @internal

@@ -18,6 +18,8 @@ export interface Platform {
   readonly host: Host;
   /** The host of JavaScript's own sockets, whose timers do not keep a process of Node.js alive. */
   readonly backgroundHost: Host;
+  /** Whether other tabs and workers have the same locks, networks and disks. */
+  readonly hasTabs?: boolean;
   disks(): NamedDisks;
   directoryLock?(root: URL | string, inside: string, file?: string): DirectoryLock | undefined;
 }
@@ -25,7 +27,12 @@ export interface Platform {
 const host = new RealHost();
 
 /** The platform of this thread: a browser, unless the entry point for Node.js has replaced it. */
-export let platform: Platform = { host, backgroundHost: host, disks: () => browserStorage(host) };
+export let platform: Platform = {
+  host,
+  backgroundHost: host,
+  hasTabs: true,
+  disks: () => browserStorage(host),
+};
 
 /** Replaces the platform. An entry point calls it before anything uses a network or a disk. */
 export function usePlatform(replacement: Platform): void {

@@ -11,6 +11,7 @@ import { launcher, type NodeWorker, type WorkerEvents } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { describeNode, type SpawnOptions } from './options.ts';
 import { platform, type DirectoryLock } from './platform.ts';
+import { loadSharing } from './sharing.ts';
 import { spawnOn, type Node } from './spawn.ts';
 import { WorkerPool, type PooledWorker } from './worker-pool.ts';
 
@@ -25,7 +26,7 @@ const EXPECTED_MS = 60_000;
 type ProgramOf = (options: object) => URL | undefined;
 
 /** The packages that have been imported, by specifier. */
-const packages = new Map<string, ProgramOf>();
+const packages = new Map<string, { programOf: ProgramOf; preload: (() => void) | undefined }>();
 
 /** Returns undefined for a program that its worker is to compile. The promise never rejects. */
 type Precompiler = (program: URL) => Promise<Precompiled | undefined> | undefined;
@@ -48,6 +49,11 @@ export class ServerSlot {
   #node: Node | undefined;
   #prepared: { readonly program: URL; readonly split: SplitProgram | undefined } | undefined;
 
+  /** Loads the code of the option `shared`. */
+  static loadSharing(signal?: AbortSignal): ReturnType<typeof loadSharing> {
+    return loadSharing(signal);
+  }
+
   /** Lets a page compile the programs of its servers. */
   static usePrecompiler(precompiler: Precompiler): void {
     precompile = precompiler;
@@ -62,9 +68,13 @@ export class ServerSlot {
     return platform.directoryLock?.(root, inside, file);
   }
 
-  /** Makes a package known to {@link expect}. */
-  static define(specifier: string, programOf: ProgramOf): void {
-    packages.set(specifier, programOf);
+  /**
+   * Makes a package known to {@link expect} and {@link standBy}.
+   *
+   * @param preload - Begins to read the other files that each start needs.
+   */
+  static define(specifier: string, programOf: ProgramOf, preload?: () => void): void {
+    packages.set(specifier, { programOf, preload });
   }
 
   /**
@@ -73,8 +83,39 @@ export class ServerSlot {
    * @param own - The options that only its package has.
    */
   static expect(specifier: string, node: NodeDescription, own: object): void {
-    const program = packages.get(specifier)?.(own);
+    const program = packages.get(specifier)?.programOf(own);
     if (program && !pool.isFull) prepareWorker(program, () => node, undefined, EXPECTED_MS);
+  }
+
+  /**
+   * Keeps a worker with a package's program, for a server that another tab runs.
+   *
+   * @returns a function that ends the worker, or leaves it to the start that follows
+   */
+  static standBy(specifier: string, options: object): (isNeeded: boolean) => void {
+    const { programOf, preload } = packages.get(specifier) ?? {};
+    const program = programOf?.(options);
+    let pooled: PooledWorker | undefined;
+    const end = (isNeeded: boolean): void => {
+      if (pooled && isNeeded) pool.give(pooled, EXPECTED_MS);
+      else void pooled?.worker.terminate();
+      pooled = undefined;
+    };
+    if (program === undefined) return end;
+    preload?.();
+    try {
+      const given: SpawnOptions = { ...options, program };
+      pooled = pool.take(launcher, describeNode(given), given.workerUrl, program.href);
+      pooled.events = {
+        message: () => undefined,
+        failed: () => end(false),
+        pagehide: () => end(false),
+      };
+      sendProgram(pooled.worker, program);
+    } catch {
+      // The start repeats the failure, and reports it.
+    }
+    return end;
   }
 
   /**

@@ -1,4 +1,4 @@
-import { JsonValue, oneOf } from '../json.ts';
+import { JsonValue } from '../json.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { messageOf } from '../thrown.ts';
@@ -8,17 +8,14 @@ import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
 import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
 import { Publications, type PublishedPort, type PublishOptions } from './publish.ts';
+import { spawnShared } from './sharing.ts';
 import { SignalWatchdog } from './signal-watchdog.ts';
 import { InputWriter, OutputReader } from './streams.ts';
 import type { FromWorker, ProgramSource, ServerStart, ToWorker } from '../common/protocol.ts';
+import { PAGE_LEFT } from '../common/page-left.ts';
+import { checkSignalName, startFields } from '../common/start-options.ts';
 import { reportDeath } from '../common/reach.ts';
-import {
-  isFatal,
-  signalBit,
-  signalNames,
-  signalNumbers,
-  type SignalName,
-} from '../common/signals.ts';
+import { isFatal, signalBit, signalNumbers, type SignalName } from '../common/signals.ts';
 
 /** How a node ended. */
 export interface ExitStatus {
@@ -33,7 +30,8 @@ export interface ExitStatus {
   readonly message?: string;
   /**
    * The errno name of a disk or network error, such as `EBUSY` (the disk is in use) or `EADDRINUSE`
-   * (the node's name or address is taken).
+   * (the node's name or address is taken). It is `ERR_PAGE_LEFT` if the page was navigated away, which the
+   * page sees when it returns from the back/forward cache.
    */
   readonly code?: string;
   /** The files requested by the option `outputs`, by absolute path. Paths of directories end in `/`. */
@@ -100,7 +98,25 @@ export interface Node {
  *   other failures are reported by `exited`.
  */
 export function spawn(options: SpawnOptions): Node {
-  return spawnOn(options);
+  // Pages in plain JavaScript say null for what they leave out.
+  for (const key of ['shared', 'signal'] as const)
+    startFields[key](new JsonValue(options[key] ?? undefined, [key]));
+  const { shared, signal, ...own } = options;
+  const node = shared === true ? share(own) : spawnOn(options);
+  const kill = (): void => node.kill();
+  if (signal?.aborted === true) kill();
+  signal?.addEventListener('abort', kill);
+  void node.exited.then(() => signal?.removeEventListener('abort', kill));
+  return node;
+}
+
+function share(options: SpawnOptions): Node {
+  const { network = DEFAULT_NETWORK } = describeNode(options);
+  launcher.check();
+  const { source, argv0: file } = programSource(options.program);
+  // The page's address may have changed by the time of a takeover.
+  const program = source.kind === 'url' ? source.url : options.program;
+  return spawnShared({ ...options, program }, { network, file, spawn });
 }
 
 /** What a node is given that does not get a worker and locks of its own. */
@@ -204,6 +220,7 @@ class PageNode implements Node {
       program: source,
       node: { argv0, network: DEFAULT_NETWORK, ...node, mounts },
       files: options.files ?? {},
+      syncsFiles: options.syncsFiles,
       natsUrl,
       layerUrls: layerUrls(),
       tunnel: options.tunnel,
@@ -214,9 +231,7 @@ class PageNode implements Node {
   }
 
   kill(signal?: SignalName): void {
-    // A page may use the method as an event listener, which gets the event.
-    const given: unknown = typeof signal === 'object' ? undefined : signal;
-    const name = oneOf(...signalNames)(new JsonValue(given ?? 'SIGKILL', ['signal']));
+    const name = checkSignalName(signal);
     if (this.#ended) return;
     if (name !== 'SIGKILL' && (this.#claimedSignals & signalBit(name)) !== 0) {
       this.#post({ type: 'signal', number: signalNumbers[name] });
@@ -253,6 +268,7 @@ class PageNode implements Node {
       status: 137,
       reason: 'killed',
       message: 'the page was closed or navigated away',
+      code: PAGE_LEFT,
       outputs: {},
     });
   }

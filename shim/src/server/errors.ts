@@ -10,6 +10,7 @@ import { codeOf } from '../thrown.ts';
  * | `ERR_SERVER_START` | The program could not run, or ended before it was ready. |
  * | `ERR_SERVER_SHUTDOWN` | The program failed during its shutdown, or did not save its data. |
  * | `ERR_SERVER_ENDED` | The server had ended before the call. |
+ * | `ERR_OUTCOME_UNKNOWN` | The server ended or moved to another tab during the call, which may or may not have had its effect. |
  * | `ETIMEDOUT` | The call took longer than `timeoutMs`. |
  * | `EADDRNOTAVAIL` | The program listens only on loopback. |
  * | `EINVAL` | A snapshot or a data directory is corrupt, or is of another server or version. |
@@ -21,6 +22,7 @@ export type ServerErrorCode =
   | 'ERR_SERVER_START'
   | 'ERR_SERVER_SHUTDOWN'
   | 'ERR_SERVER_ENDED'
+  | 'ERR_OUTCOME_UNKNOWN'
   | 'ETIMEDOUT'
   | 'EADDRNOTAVAIL'
   | 'EINVAL'

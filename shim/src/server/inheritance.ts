@@ -28,6 +28,14 @@ export function repeatedFiles(options: ServerOptions, recipe: Recipe, storage: S
   return Object.fromEntries(Object.entries(options.files ?? {}).filter(isRepeated));
 }
 
+/** The options for a start on files that have the seeds' data already. */
+export function withoutSeeds<Options extends ServerOptions>(
+  { seeds = [] }: Kind<Options>,
+  options: Options,
+): Options {
+  return { ...options, ...Object.fromEntries(seeds.map((key) => [key, undefined])) };
+}
+
 /** What a snapshot says about its server's options. It leaves out the user's `env`, which may hold secrets. */
 export function heritageOf<Options extends ServerOptions>(
   kind: Kind<Options>,

@@ -1,7 +1,7 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { frozenDisks, type ServerSlot } from '../index.ts';
 import { DirectoryLocks } from './directory-locks.ts';
-import { heritageOf, inheritedFrom, repeatedFiles } from './inheritance.ts';
+import { heritageOf, inheritedFrom, repeatedFiles, withoutSeeds } from './inheritance.ts';
 import { Loading } from './loading.ts';
 import type { ServerOptions } from './options.ts';
 import { checkData, firstStart, lockData, planOf, type Earlier, type Plan } from './plan.ts';
@@ -10,6 +10,7 @@ import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
 import { openSnapshot } from './snapshot.ts';
 import { Supervisor } from './supervisor.ts';
+import { sharingOf } from './takeover.ts';
 import { realClock } from './timers.ts';
 
 /** How long `restore` waits for a busy program before it takes a new worker, in milliseconds. */
@@ -36,12 +37,11 @@ export class Instance<Options extends ServerOptions> {
     slot: ServerSlot,
     locks: DirectoryLocks,
   ) {
-    const noSeeds = Object.fromEntries((kind.seeds ?? []).map((key) => [key, undefined]));
     const files = repeatedFiles(options, plan.recipe, plan.storage);
     this.supervisor = new Supervisor(options, slot, realClock, () => locks.release());
     this.#locks = locks;
     this.#kind = kind;
-    this.#options = { ...options, ...noSeeds, files, from: undefined };
+    this.#options = { ...withoutSeeds(kind, options), files, from: undefined, signal: undefined };
     this.#plan = plan;
   }
 
@@ -56,17 +56,25 @@ export class Instance<Options extends ServerOptions> {
     opening?: Promise<SnapshotContents> | SnapshotContents,
   ): Promise<Instance<Options>> {
     const locks = new DirectoryLocks();
+    const { signal } = sharingOf(given);
     try {
       const { options, plan, slot, snapshot } = await new Loading(kind.assets, given).run(
         (loading) => firstStart(kind, given, { locks, loading }, opening),
+        signal,
       );
+      signal?.throwIfAborted();
       const instance = new Instance(kind, options, plan, slot, locks);
       instance.supervisor.keepsWorker = snapshot !== undefined || plan.recipe.isSlowToWarm === true;
-      await instance.#start(plan);
+      const kill = (): void => instance.supervisor.kill();
+      signal?.addEventListener('abort', kill);
+      await instance.#start(plan).finally(() => signal?.removeEventListener('abort', kill));
+      if (signal?.aborted === true) await instance.supervisor.stop();
+      signal?.throwIfAborted();
       if (options.disk === undefined && !('files' in given)) instance.#origin = snapshot?.disk;
       return instance;
     } catch (error) {
       locks.release();
+      signal?.throwIfAborted();
       throw error;
     }
   }

@@ -2,7 +2,7 @@
 import { JsonValue } from '../json.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import { moveClock, readDuration, readTime } from './clock.ts';
-import { rethrowWithCode, withCode } from './errors.ts';
+import { rethrowWithCode } from './errors.ts';
 import { handoverMember } from './handover.ts';
 import type { AnyInstance } from './instance.ts';
 import { keepAlive, withKeepAlive } from './keep-alive.ts';
@@ -13,6 +13,7 @@ import type { Kind } from './recipe.ts';
 import type { Server, ServerClock, ServerFaults } from './server.ts';
 import { snapshotOf } from './snapshot.ts';
 import { startOrTakeSpare } from './spare.ts';
+import { SHARING } from './takeover.ts';
 import { sleep } from './timers.ts';
 
 /** Connections time out if their data is not acknowledged for a minute. */
@@ -34,8 +35,7 @@ export async function launch<Options extends ServerOptions>(
   let turn: Promise<unknown> = Promise.resolve();
   const inTurn: InTurn = (work) => {
     const result = turn.then(() => {
-      if (supervisor.isOver)
-        throw withCode('ERR_SERVER_ENDED', new Error(`${recipe.title} has ended`));
+      supervisor.refuseIfOver(recipe);
       return work();
     });
     turn = keepAlive(result).catch(() => undefined);
@@ -77,6 +77,7 @@ export async function launch<Options extends ServerOptions>(
     stop,
     ...(recipe.isSlowToWarm && recipe.isPassive && handoverMember(instance)),
     ...observerMember(instance),
+    ...{ [SHARING]: true },
     // Safari has no such symbol.
     ...('asyncDispose' in Symbol && { [Symbol.asyncDispose]: stop }),
   } as Server;

@@ -1,17 +1,18 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { ServerSlot, type Node, type SpawnOptions } from '../index.ts';
 import { specifierOf } from '../common/package-name.ts';
+import { spawnClient } from './client-guards.ts';
 import { withDownloads } from './downloads.ts';
 import { rethrowWithCode } from './errors.ts';
 import { diskOf } from './instance.ts';
-import { launch } from './launch.ts';
 import type { ServerOptions } from './options.ts';
 import { validateOptions } from './read-options.ts';
 import type { Kind } from './recipe.ts';
 import { runToEnd, type RunOptions, type RunResult } from './run.ts';
 import type { Server } from './server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from './sim-node.ts';
-import { programOf, spawnWithAssets } from './spawn-options.ts';
+import { preloadDisks, programOf, spawnWithAssets } from './spawn-options.ts';
+import { startServer } from './start.ts';
 
 /** The functions of one kind of server. A package exports the first three. They fail with a {@link ServerError}. */
 export interface Launcher<Options extends ServerOptions> {
@@ -24,7 +25,7 @@ export interface Launcher<Options extends ServerOptions> {
   /** Runs the program to its end, and resolves to its status and output. */
   readonly run: (options: RunOptions<Options>) => Promise<RunResult>;
   /** Starts the program with the package's files and variables but without the recipe, for a client that it includes. */
-  readonly spawn: (options: Omit<SpawnOptions, 'program'>) => Promise<Node>;
+  readonly spawn: (options: Omit<SpawnOptions, 'program' | 'shared' | 'signal'>) => Promise<Node>;
   /** Starts a server in a private network, shuts it down, and resolves to its disk for {@link Storage.install}. */
   readonly prepareDisk: (options: {
     readonly [Key in Exclude<keyof Options, 'from'>]?: Options[Key] | undefined;
@@ -35,9 +36,13 @@ export interface Launcher<Options extends ServerOptions> {
 export function defineServer<Options extends ServerOptions>(
   kind: Kind<Options>,
 ): Launcher<Options> {
-  ServerSlot.define(specifierOf(kind.assets.name), (options) => programOf(kind, options));
+  ServerSlot.define(
+    specifierOf(kind.assets.name),
+    (options) => programOf(kind, options),
+    () => preloadDisks(kind.assets, false),
+  );
   return {
-    start: (options = {}) => launch(kind, options).catch(rethrowWithCode),
+    start: (options = {}) => startServer(kind, options).catch(rethrowWithCode),
     validate(options) {
       try {
         validateOptions(kind, options);
@@ -48,7 +53,9 @@ export function defineServer<Options extends ServerOptions>(
     simNode: (options = {}) => withDownloads(() => simNodeOf(kind, options)).catch(rethrowWithCode),
     run: (options) => runToEnd(kind, options).catch(rethrowWithCode),
     spawn: (options) =>
-      withDownloads(() => spawnWithAssets(kind.assets, options)).catch(rethrowWithCode),
+      spawnClient(options, () => withDownloads(() => spawnWithAssets(kind.assets, options))).catch(
+        rethrowWithCode,
+      ),
     prepareDisk: (options) => diskOf(kind, options).catch(rethrowWithCode),
   };
 }

@@ -33,4 +33,21 @@ export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[num
   readonly log?: (text: string) => void;
   /** How long `start`, `stop`, `snapshot` and `restore` may take, in milliseconds. The default is two minutes. */
   readonly timeoutMs?: number;
+  /**
+   * Runs one server for all tabs and workers of the origin, or for all callers in a thread of Node.js. Starts with the
+   * same `network` and `name` get handles of the same server. The default name is that of its disk, or else of its
+   * package, and the default address follows from the name.
+   *
+   * - `stop()` releases only this handle. All other methods act on the server, so `kill()` ends it for every tab.
+   * - Calls wait for up to `timeoutMs` during a takeover, which resets connections, faults and the clock.
+   * - A start fails with `EBUSY` if the running server has another package, disk, `ip`, `port`, `database`, `user`,
+   *   `password` or `scheme`. For other differences it warns, and the running tab's options apply.
+   * - A server that exits is not restarted. If a tab fails twice to take over, its handles end with that error.
+   */
+  readonly shared?: boolean | undefined;
+  /**
+   * Aborting it ends a pending start, which rejects with the signal's reason. It has no effect on a server that is
+   * ready. The next start can use the same name and disk immediately, as it can after calling `stop()`.
+   */
+  readonly signal?: AbortSignal | undefined;
 }

@@ -2,9 +2,9 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { frozenDisks, type ServerSlot, type SpawnOptions } from '../index.ts';
 import type { DirectoryLocks } from './directory-locks.ts';
-import { combine, inheritedFrom } from './inheritance.ts';
+import { combine, inheritedFrom, withoutSeeds } from './inheritance.ts';
 import type { Loading } from './loading.ts';
-import type { ServerOptions } from './options.ts';
+import type { Files, ServerOptions } from './options.ts';
 import { checkOptions } from './read-options.ts';
 import type { Kind, Recipe } from './recipe.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
@@ -16,6 +16,7 @@ import {
   storageOf,
 } from './spawn-options.ts';
 import type { Storage } from './storage.ts';
+import { sharingOf } from './takeover.ts';
 
 /** What one start of the program is made of. */
 export interface Plan {
@@ -76,10 +77,40 @@ export async function firstStart<Options extends ServerOptions>(
         frozenDisks.toNamed(snapshot.disk, { disk, network }, 'keep'),
       )));
   const earlier = isCopy ? { root: snapshot.disk, origin, isRestored: true } : undefined;
-  const plan = await planOf(kind, options, guards, earlier);
+  const { isTakeover } = sharingOf(given);
+  const isSeeded = isTakeover === true && disk !== undefined;
+  const whole = await planOf(
+    kind,
+    isSeeded ? withoutSeeds(kind, options) : options,
+    guards,
+    earlier,
+  );
+  const plan =
+    isTakeover === undefined ? whole : sharedPlan(whole, isTakeover ? options.files : {});
   if (isCopy) checkData(plan);
   await lockData(plan);
   return { options, plan, slot: await slot, snapshot };
+}
+
+/**
+ * Adapts a plan to a server that other tabs can take over.
+ *
+ * @param written - The user's files that an earlier run has got. Writing them again would undo its changes.
+ */
+function sharedPlan({ recipe, storage, spawnOptions }: Plan, written: Files = {}): Plan {
+  const { title, dataDirectory } = recipe;
+  if (dataDirectory !== undefined && storage.hasStoredFiles && storage.isInMemory(dataDirectory)) {
+    const cause = `${title} has its data in memory, at ${dataDirectory}, where another tab cannot take it over`;
+    throw new TypeError(`${cause}; put that directory on a named disk`);
+  }
+  const files = Object.entries(spawnOptions.files ?? {}).filter(
+    ([path]) => !(path in written && storage.isPersistent(path)),
+  );
+  return {
+    recipe,
+    storage,
+    spawnOptions: { ...spawnOptions, files: Object.fromEntries(files), syncsFiles: true },
+  };
 }
 
 /** Calls the recipe, and reads the package's files. */

@@ -10,6 +10,7 @@ import {
   string,
   type Reader,
 } from '../json.ts';
+import { startFields } from '../common/start-options.ts';
 import { spawnKeys, type ServerOptions } from './options.ts';
 import type { Kind } from './recipe.ts';
 
@@ -53,6 +54,7 @@ const commonFields = {
     if (typeof value.raw !== 'function') throw value.wrong('a function');
   }),
   timeoutMs: optional(between(1, 2 ** 31 - 1)),
+  ...startFields,
 };
 
 /**

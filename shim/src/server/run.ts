@@ -1,6 +1,7 @@
 /** Runs a package's program to its end, for interpreters and other tools that need not listen. */
 import type { ExitStatus, Node } from '../index.ts';
 import { JsonValue, list, string } from '../json.ts';
+import { startFields } from '../common/start-options.ts';
 import { DirectoryLocks } from './directory-locks.ts';
 import { withCode } from './errors.ts';
 import { Loading } from './loading.ts';
@@ -13,7 +14,10 @@ import { bytesOf } from './text.ts';
 import { realClock } from './timers.ts';
 
 /** The options of `run`: those of `start`, without a port, and with these. */
-export type RunOptions<Options> = Omit<Options, 'port' | 'publish' | 'timeoutMs'> & {
+export type RunOptions<Options> = Omit<
+  Options,
+  'port' | 'publish' | 'timeoutMs' | 'shared' | 'signal'
+> & {
   /** The program's standard input. By default it is empty. */
   readonly stdin?: string | Uint8Array;
   /** The absolute paths of files and directories to return in the result. */
@@ -48,14 +52,13 @@ async function runWith<Options extends ServerOptions>(
 ): Promise<RunResult> {
   const value = new JsonValue(given, ['options']);
   for (const [key, member] of value.entries()) {
-    if (['port', 'publish'].includes(key) && member.raw !== undefined)
+    if (['port', 'publish', 'shared'].includes(key) && member.raw !== undefined)
       throw member.error('run waits for the end of the program; use start for a server');
   }
   const { stdin = '', outputs = [], signal, ...others } = given;
   textOrBytes(value.below('stdin', stdin));
   list(string)(value.below('outputs', outputs));
-  if (signal !== undefined && typeof signal.throwIfAborted !== 'function')
-    throw value.below('signal', signal).wrong('an AbortSignal');
+  startFields.signal(value.below('signal', signal));
   const from: unknown = 'from' in others ? others.from : undefined;
   // The option limits the program, and may be far shorter than loading it takes.
   const limit = { timeoutMs: Math.max(others.timeoutMs ?? Infinity, DEFAULT_TIMEOUT_MS) };

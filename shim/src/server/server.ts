@@ -119,6 +119,7 @@ export interface Server extends AsyncDisposable {
   /**
    * Ends the server, and resolves when its ports and disks are free. A server with a named
    * disk shuts down cleanly first. Calling it again, or after the server has ended, does nothing.
+   * A `shared` server goes on while it has another handle, in any tab.
    *
    * @throws Error if the shutdown failed or timed out. The server has then ended too.
    */

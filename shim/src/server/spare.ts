@@ -10,6 +10,7 @@ import type { Kind } from './recipe.ts';
 import { openSnapshot } from './snapshot.ts';
 import type { SnapshotContents } from './snapshot-file.ts';
 import type { Supervisor } from './supervisor.ts';
+import { sharingOf } from './takeover.ts';
 
 /** How many copies must have ended before the first spare is started. */
 const ENDED_BEFORE_SPARE = 2;
@@ -71,9 +72,12 @@ export async function startOrTakeSpare<Options extends ServerOptions>(
   const entries = new JsonValue(given, ['options']).entries();
   const from = entries.find(([name]) => name === 'from')?.[1].raw;
   if (from === undefined) return await Instance.start(kind, given);
-  const opening = new Loading(kind.assets, given).run(() =>
-    openSnapshot(kind.assets, from, ['options', 'from']),
+  const opening = new Loading(kind.assets, given).run(
+    () => openSnapshot(kind.assets, from, ['options', 'from']),
+    sharingOf(given).signal,
   );
+  // An aborted start does not wait for it.
+  opening.catch(() => undefined);
   const others = entries.filter(([name, { raw }]) => name !== 'from' && raw !== undefined);
   const isPlain = others.every(([name]) => name in kind.options || HARMLESS.includes(name));
   if (!isPlain) return await Instance.start(kind, given, opening);

@@ -14,10 +14,12 @@ import {
   type TCPSocketOpenInfo,
 } from '../index.ts';
 import { errorWithOutput } from '../common/errors.ts';
+import { PAGE_LEFT } from '../common/page-left.ts';
 import { codeOf } from '../thrown.ts';
 import { abortable } from '../host/abortable.ts';
 import { within, type Clock } from '../host/clock.ts';
 import { Lifecycle, type Release } from '../stack/lifecycle.ts';
+import { refuseClients } from './client-guards.ts';
 import { withDownloads } from './downloads.ts';
 import { withCode, type ServerErrorCode } from './errors.ts';
 import { DEFAULT_TIMEOUT_MS, type Files, type ServerOptions } from './options.ts';
@@ -61,6 +63,8 @@ export class Supervisor {
   #running: Running | undefined;
   /** The connections that the current run has had while it started, unless it was touched since. */
   #ownContacts: number | undefined;
+  /** The error for later calls, if the server has ended with its page. */
+  #leftError: Error | undefined;
   #endFullDisk: Release | undefined;
 
   /** @param release - Frees what else the server holds, once no run can write any more. */
@@ -110,7 +114,7 @@ export class Supervisor {
    *   then left running. The error's `code` is the errno name, if there is one.
    */
   async start(recipe: Recipe, spawnOptions: SpawnOptions, storage: Storage): Promise<void> {
-    this.#refuseIfOver(recipe);
+    this.refuseIfOver(recipe);
     if (storage.warnings !== '') this.output.add(storage.warnings);
     const ip = this.#running?.node.ip;
     const node = this.slot.spawn(
@@ -139,7 +143,7 @@ export class Supervisor {
             : `was not ready on port ${recipe.port} within ${this.#timeoutMs} ms; check the options port and timeoutMs`;
         throw this.#failure(run, what, 'ETIMEDOUT');
       }
-      if (status.reason === 'killed') throw error;
+      if (status.reason === 'killed') throw this.#leftError ?? error;
       throw this.#failure(
         run,
         `could not start: ${describe(status)}`,
@@ -288,8 +292,10 @@ export class Supervisor {
     return await Promise.race([work, late.promise]).finally(cancel);
   }
 
-  #refuseIfOver({ title }: Recipe): void {
-    if (this.isOver) throw withCode('ERR_SERVER_ENDED', new Error(`${title} has ended`));
+  /** @throws Error with the code `ERR_SERVER_ENDED`. */
+  refuseIfOver({ title }: Recipe): void {
+    if (this.isOver)
+      throw this.#leftError ?? withCode('ERR_SERVER_ENDED', new Error(`${title} has ended`));
   }
 
   #follow(node: Node, recipe: Recipe): Run {
@@ -297,6 +303,11 @@ export class Supervisor {
     const complete = this.output.follow(node);
     node.stdin.close().catch(() => undefined);
     const exited = node.exited.then(async (status) => {
+      if (status.code === PAGE_LEFT) {
+        const message = `${recipe.title} has ended, because ${status.message}; start it again, or use the option shared`;
+        this.#leftError = withCode('ERR_SERVER_ENDED', new Error(message));
+        if (this.#running) refuseClients(this.#running.node, this.#leftError);
+      }
       ended.abort();
       this.#lifecycle.exited();
       await complete;
@@ -319,7 +330,7 @@ export class Supervisor {
             new Error(`${recipe.title} has no port; start it with the option port`),
           );
         // Another node may have its address by now, and nothing would leave the network again.
-        this.#refuseIfOver(recipe);
+        this.refuseIfOver(recipe);
         const connection = await open(this.#sockets, ip, port);
         contacts++;
         return connection;
@@ -329,6 +340,7 @@ export class Supervisor {
       ended,
     };
     this.#running = running;
+    refuseClients(running.node, undefined);
     if (port === 0) return;
     await untilReady(recipe, running, this.#sockets, this.output, this.#clock);
     await recipe.setUp?.(running);

@@ -130,7 +130,8 @@ function unlessMissing<T>(reading: Promise<T>): Promise<T | undefined> {
   });
 }
 
-function skipped(reason: string): Run {
+/** The run of a job that need not run. */
+export function skipped(reason: string): Run {
   return {
     started: new Promise(() => undefined),
     exited: Promise.resolve({ status: 0, reason: 'exit', message: `skipped, because ${reason}` }),

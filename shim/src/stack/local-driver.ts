@@ -3,9 +3,10 @@ import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts'
 import { spawn, type Network, type Node } from '../index.ts';
 import { codeOf } from '../thrown.ts';
 import { abortable } from '../host/abortable.ts';
+import { SHARING } from '../server/takeover.ts';
 import type { Endpoint } from './forms.ts';
-import { localDisks, runUnlessDone } from './job-records.ts';
-import type { FoundPackage, RunningServer } from './packages.ts';
+import { localDisks, runUnlessDone, skipped } from './job-records.ts';
+import { packageOf, type FoundPackage, type RunningServer } from './packages.ts';
 import { descriptionFor } from './plan.ts';
 import type { NodePlan } from './cluster.ts';
 import { spawnSeeded } from './seed.ts';
@@ -29,6 +30,14 @@ export interface RunOptions {
   readonly workerUrl?: URL | string;
   /** Delays each start of a node until its result resolves. @internal */
   readonly beforeStart?: (node: NodePlan) => Promise<unknown> | undefined;
+  /** Adapts each start of a shared stack's node to what earlier tabs have done. Undefined skips it. @internal */
+  readonly resume?: (
+    node: NodePlan,
+  ) => (Pick<NodePlan, 'files'> & { isTakeover: boolean }) | undefined;
+  /** Is called when the server of a node is ready. @internal */
+  readonly onserver?: (node: string, server: RunningServer) => void;
+  /** Ends the starts of servers that are not ready yet. @internal */
+  readonly killed?: AbortSignal;
 }
 
 /** How many characters of each node's output are kept. */
@@ -61,24 +70,33 @@ export class LocalDriver implements Driver<NodePlan> {
     if (delay) await abortable(delay, launch.signal);
     const node = this.replaced.get(original.name) ?? original;
     const disks = localDisks(node.description.network ?? DEFAULT_NETWORK);
-    return await runUnlessDone(node, disks, () => this.#launch(node, launch));
+    const { resume } = this.#options;
+    const resumed = resume?.(node);
+    if (resume && !resumed) return skipped('it has finished before the takeover');
+    const { files = node.files, isTakeover } = resumed ?? {};
+    return await runUnlessDone(node, disks, () =>
+      this.#launch({ ...node, files }, launch, isTakeover),
+    );
   }
 
-  async #launch(node: NodePlan, launch: Launch): Promise<Run> {
+  async #launch(node: NodePlan, launch: Launch, isTakeover?: boolean): Promise<Run> {
     const description = descriptionFor(node, launch);
     if (node.server === undefined) return await this.#program(node, node.program, description);
-    const { workerUrl } = this.#options;
-    const { module } = this.#packages.get(node.server.package) ?? {};
-    if (module === undefined) throw new Error(`the package ${node.server.package} is missing`);
+    const { workerUrl, killed, onserver } = this.#options;
+    const module = packageOf(this.#packages, node.server.package);
     // Clients on this machine keep their URL when the server restarts.
     const last = this.servers.get(node.name);
     const publish = last && last.host !== node.name && { host: last.host, hostPort: last.port };
     const run = spawnServer(module, serverStartOf(node, description, launch.expand), {
       ...(workerUrl && { workerUrl }),
       ...(publish && { publish }),
+      ...(killed && { [SHARING]: { isTakeover, signal: killed } }),
     });
     run.started.then(
-      ({ server }) => this.servers.set(node.name, server),
+      ({ server }) => {
+        this.servers.set(node.name, server);
+        onserver?.(node.name, server);
+      },
       () => undefined,
     );
     const printed = this.#follow(node.name, run.stdout);
@@ -105,7 +123,7 @@ export class LocalDriver implements Driver<NodePlan> {
     const { workerUrl } = this.#options;
     const write = (line: string): void => this.#print(name, `${line}\n`);
     const options = {
-      ...{ ...fields, program, files },
+      ...{ ...fields, program, files, syncsFiles: this.#options.resume !== undefined },
       ...(workerUrl && { workerUrl }),
       ...(trace && { trace: { packages: trace, write } }),
     };

@@ -86,6 +86,16 @@ export async function importServer(name: string, beside?: string): Promise<Found
   );
 }
 
+/** Returns the module of a package that a plan names. @internal */
+export function packageOf(
+  packages: ReadonlyMap<string, FoundPackage>,
+  name: string,
+): ServerPackage {
+  const { module } = packages.get(name) ?? {};
+  if (module === undefined) throw new Error(`the package ${name} is missing`);
+  return module;
+}
+
 /** Imports what only the page or the process can resolve. */
 export function load(specifier: string): Promise<unknown> {
   return import(/* @vite-ignore */ /* webpackIgnore: true */ specifier);

@@ -1,7 +1,9 @@
 /** Starts the nodes of a cluster in order, restarts them and shuts them down, wherever they run. */
+import { PAGE_LEFT } from '../common/page-left.ts';
 import type { Clock } from '../host/clock.ts';
 import { RealHost } from '../host/real-host.ts';
 import type { ExitStatus, SignalName } from '../index.ts';
+import { codeOf } from '../thrown.ts';
 import type { Endpoint } from './forms.ts';
 import { Lifecycle, type Release } from './lifecycle.ts';
 import { dependenciesOf, nodeAt, prerequisitesOf, type Ordered } from './order.ts';
@@ -349,9 +351,9 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
   }
 
   /** A node that has never started has a mistake in its options, which a restart does not fix. */
-  #restarts({ node: { restart }, hasStarted }: Member<Node>, { status }: NodeExit): boolean {
-    if (this.#shutdown.signal.aborted || !hasStarted) return false;
-    return restart === 'always' || (restart === 'on-failure' && status !== 0);
+  #restarts({ node: { restart }, hasStarted }: Member<Node>, exit: NodeExit): boolean {
+    if (this.#shutdown.signal.aborted || !hasStarted || codeOf(exit) === PAGE_LEFT) return false;
+    return restart === 'always' || (restart === 'on-failure' && exit.status !== 0);
   }
 
   #change(member: Member<Node>, state: NodeState, exit?: NodeExit): void {

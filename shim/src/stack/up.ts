@@ -1,13 +1,17 @@
 import { name } from '../common/description.ts';
 import { specifierOf } from '../common/package-name.ts';
+import { startFields } from '../common/start-options.ts';
 import { abortable } from '../host/abortable.ts';
+import { RealHost } from '../host/real-host.ts';
 import { JsonValue, object, optional, type Reader } from '../json.ts';
 import { forgetLostWork, localDisks } from './job-records.ts';
 import type { RunOptions } from './local-driver.ts';
-import { asPackage, importServer, type ServerPackage } from './packages.ts';
+import { asPackage, importServer, type FoundPackage, type ServerPackage } from './packages.ts';
 import { loadPlan, type Plan } from './plan.ts';
+import { upShared } from './shared.ts';
 import { locate, machineSource, withFiles } from './sources.ts';
 import { RunningStack, type Stack } from './stack.ts';
+import { resourcesOf, Succession } from './succession.ts';
 
 /** The options of {@link up}. */
 export interface UpOptions extends RunOptions {
@@ -25,7 +29,20 @@ export interface UpOptions extends RunOptions {
   readonly network?: string;
   /** Aborting it ends the start, and rejects the promise with the signal's reason. */
   readonly signal?: AbortSignal;
+  /**
+   * Runs one copy of the stack for all tabs and workers of the origin. A network has one shared stack.
+   *
+   * - `stop()` releases only this handle. All other methods, and those of its servers, act on the nodes.
+   * - The result of `server` stays valid across restarts and takeovers. A change of `state` follows `kill` and
+   *   `start` asynchronously.
+   * - A takeover starts all nodes again, except jobs that have succeeded. It copies no files to their disks.
+   * - `up` fails with `EBUSY` if the running stack has other nodes, disks, packages, ports or logins.
+   * - When all nodes have exited, the stack has ended for every tab.
+   */
+  readonly shared?: boolean | undefined;
 }
+
+const succession = new Succession(new RealHost());
 
 const anything: Reader<unknown> = ({ raw }) => raw;
 const members: Reader<unknown> = (value) => value.entries();
@@ -39,6 +56,7 @@ const readOptions = object({
     log: optional(callback),
     onchange: optional(callback),
     signal: anything,
+    shared: startFields.shared,
     workerUrl: anything,
   },
 });
@@ -71,20 +89,40 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
   for (const warning of warnings) console.warn(`backtab: ${warning}`);
   signal?.throwIfAborted();
   const placed = network === undefined ? plan : inNetwork(plan, network);
-  await forgetLostWork(placed, localDisks(placed.network));
-  const stack = await RunningStack.start(placed, packages, options);
-  const abort = (): void => void stack.killAll();
-  signal?.addEventListener('abort', abort);
+  const resources = placed.nodes.flatMap(({ description }) => resourcesOf(description));
+  return await succession.start(resources, options, async () => {
+    if (options.shared === true)
+      return await upShared(placed, packages, options, (resumed, own) =>
+        start(resumed, packages, { ...options, ...own }),
+      );
+    const pending = new AbortController();
+    const abort = (): void => pending.abort(signal?.reason);
+    signal?.addEventListener('abort', abort);
+    const own = { ...options, ...(signal && { killed: pending.signal }) };
+    return await start(placed, packages, own).finally(() =>
+      signal?.removeEventListener('abort', abort),
+    );
+  });
+}
+
+/** Resolves when the stack is ready in this tab. The option `killed` ends it, also later. */
+async function start(
+  plan: Plan,
+  packages: ReadonlyMap<string, FoundPackage>,
+  options: RunOptions,
+): Promise<Stack> {
+  const { killed } = options;
+  await forgetLostWork(plan, localDisks(plan.network));
+  const stack = await RunningStack.start(plan, packages, options);
+  killed?.addEventListener('abort', () => void stack.killAll());
   try {
-    signal?.throwIfAborted();
+    killed?.throwIfAborted();
     await stack.ready();
-    signal?.throwIfAborted();
+    killed?.throwIfAborted();
     return stack;
   } catch (error) {
     await stack.stop().catch(() => undefined);
     throw error;
-  } finally {
-    signal?.removeEventListener('abort', abort);
   }
 }
 

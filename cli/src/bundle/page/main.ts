@@ -1,6 +1,13 @@
 /** The page of a bundle. It downloads the stack, runs it in one tab, and shows its site in every tab. */
 import { browserProblem, network } from '../../../../shim/src/index.ts';
-import { setHomePage, type Plan } from '../../../../shim/src/tool.ts';
+import {
+  setHomePage,
+  stackLock,
+  takeTurn,
+  watchPage,
+  type Plan,
+} from '../../../../shim/src/tool.ts';
+import { messageOf } from '../../../../builder/errors.ts';
 import { home, loadBundle } from './bundle.ts';
 import { withRetries } from './retries.ts';
 import { DOWNLOAD_SHARE, fail, Session } from './session.ts';
@@ -27,7 +34,7 @@ async function siteUrl({ open, hostname, network: name }: Plan): Promise<string 
 }
 
 /** Resolves when this tab is the one that runs the nodes. Until then it shows the site of the other tab. */
-async function takeTurn(plan: Plan, site: Promise<string | undefined>): Promise<void> {
+async function waitForTurn(plan: Plan, site: Promise<string | undefined>): Promise<void> {
   const turn = new AbortController();
   const showOther = async (): Promise<void> => {
     say(
@@ -42,10 +49,24 @@ async function takeTurn(plan: Plan, site: Promise<string | undefined>): Promise<
   const timer = setTimeout(() => {
     showOther().catch((error: unknown) => turn.signal.aborted || fail(error));
   }, HANDOVER_MS);
-  await new Promise((resolve, reject) => {
-    // The lock is held until the page closes.
-    const hold = (): Promise<never> => new Promise(() => resolve(undefined));
-    navigator.locks.request(`backtab/bundle/${plan.network}`, hold).catch(reject);
+  await new Promise<void>((resolve, reject) => {
+    let request: AbortController;
+    const ask = (): void => {
+      const { signal } = (request = new AbortController());
+      takeTurn(stackLock(plan.network), signal, () => location.reload()).then(
+        resolve,
+        (error: unknown) => {
+          if (!signal.aborted) reject(new Error(messageOf(error)));
+        },
+      );
+    };
+    ask();
+    watchPage((state) => {
+      // A frozen tab that runs the nodes keeps them, since they may have data in memory.
+      if (turn.signal.aborted && state !== 'left') return;
+      if (state === 'active') ask();
+      else request.abort();
+    });
   });
   clearTimeout(timer);
   turn.abort();
@@ -70,7 +91,7 @@ async function main(): Promise<void> {
   const site = siteUrl(plan);
   // Its users report a failure.
   site.catch(() => undefined);
-  await takeTurn(plan, site);
+  await waitForTurn(plan, site);
   if (plan.open) bundle.keepCode(site, siteLoaded());
   await new Session(bundle, site).start();
 }

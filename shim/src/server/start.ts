@@ -1,0 +1,77 @@
+/** The `start` of every package: in this tab alone, or for all tabs. */
+import { specifierOf } from '../common/package-name.ts';
+import { startFields } from '../common/start-options.ts';
+import { DEFAULT_NETWORK, network, ServerSlot } from '../index.ts';
+import { JsonValue } from '../json.ts';
+import { resourcesOf, Succession } from '../stack/succession.ts';
+import { guardClients } from './client-guards.ts';
+import { rethrowWithCode } from './errors.ts';
+import { launch } from './launch.ts';
+import { Loading } from './loading.ts';
+import type { ServerOptions } from './options.ts';
+import { validateOptions } from './read-options.ts';
+import type { Kind } from './recipe.ts';
+import type { Server } from './server.ts';
+import { decodeSnapshot, encodeSnapshot } from './snapshot-file.ts';
+import { openSnapshot, snapshotOf } from './snapshot.ts';
+import { SHARING, sharingOf, type RemoteServer } from './takeover.ts';
+import { realClock } from './timers.ts';
+
+const succession = new Succession(realClock);
+
+/** Starts a server or joins a shared one, and resolves when it is ready. */
+export async function startServer<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  given: object,
+): Promise<Server> {
+  const value = new JsonValue(given, ['options']);
+  for (const [key, member] of value.entries())
+    if (key === 'shared' || key === 'signal') startFields[key](member);
+  const options: ServerOptions = given;
+  const { remote, signal } = sharingOf(options);
+  if (remote) return completed(kind, options, remote);
+  return await succession.start(resourcesOf(options), { ...options, signal }, () =>
+    options.shared === true ? share(kind, options) : launch(kind, options),
+  );
+}
+
+async function share<Options extends ServerOptions>(
+  kind: Kind<Options>,
+  options: ServerOptions,
+): Promise<Server> {
+  validateOptions(kind, options);
+  const { name } = kind.assets;
+  const networkName = options.network ?? DEFAULT_NETWORK;
+  const { shareServer, runtime } = await ServerSlot.loadSharing(options.signal);
+  const remote = await shareServer(runtime, options, {
+    package: name,
+    network: networkName,
+    command: (kind.command ?? []).map((key): unknown => Reflect.get(options, key)),
+    sockets: network(networkName),
+    start: (placed, isTakeover) => launch(kind, { ...placed, [SHARING]: { isTakeover } }),
+    standBy: (placed) => ServerSlot.standBy(specifierOf(name), placed),
+  });
+  return completed(kind, options, remote);
+}
+
+function completed(
+  { assets }: Pick<Kind<ServerOptions>, 'assets'>,
+  options: ServerOptions,
+  { ready, ...remote }: RemoteServer,
+): Server {
+  void remote.exited.then(guardClients(remote.node, ready));
+  // cast: Safari has no symbol `asyncDispose`.
+  return {
+    ...remote,
+    snapshot: async () => snapshotOf(await decodeSnapshot(await remote.snapshot(), 'the snapshot')),
+    restore(source) {
+      const bytes = new Loading(assets, options)
+        .run(() => openSnapshot(assets, source, ['snapshot']))
+        .then(encodeSnapshot);
+      // The call reports the failure when it is its turn.
+      bytes.catch(() => undefined);
+      return remote.restore(bytes).catch(rethrowWithCode);
+    },
+    ...('asyncDispose' in Symbol && { [Symbol.asyncDispose]: () => remote.stop() }),
+  } as Server;
+}

@@ -1,0 +1,4 @@
+/** The option `shared`. A page loads this module when it first uses the option. See docs/internals/sharing.md. */
+export { shareNode } from './node.ts';
+export { shareServer } from './server.ts';
+export { shareStack } from './stack.ts';
