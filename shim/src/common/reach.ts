@@ -1,5 +1,6 @@
 import { within } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
+import { importFailure } from '../hosting.ts';
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
 import type { PortBroker } from '../net/carrier/port.ts';
@@ -33,10 +34,9 @@ async function loadNats(host: Host, url: string): Promise<NatsModule> {
       import(/* webpackIgnore: true */ /* @vite-ignore */ url),
     )) as NatsModule;
   } catch (cause) {
-    throw new Error(
-      `cannot load the NATS client from ${url}: serve the package's nats.js there (in a bundler, add the entry point backtab/nats)`,
-      { cause },
-    );
+    const remedy =
+      "serve the package's nats.js there (in a bundler, add the entry point backtab/nats)";
+    throw await host.external(importFailure(`the NATS client from ${url}`, remedy, cause, url));
   }
 }
 

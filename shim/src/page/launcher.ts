@@ -2,12 +2,12 @@ import { browserProblem } from '../abi/browser-problem.ts';
 import { namedDisksOf, type NodeDescription } from '../common/description.ts';
 import type { FromWorker, ToWorker } from '../common/protocol.ts';
 import type { PortBroker } from '../net/carrier/port.ts';
-import { messageOf } from '../thrown.ts';
 import { originPorts } from './origin-ports.ts';
 import { askForPersistence } from './persistence.ts';
 import { platform } from './platform.ts';
-import { hideCredentials, parseUrl } from '../urls.ts';
+import { parseUrl } from '../urls.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
+import { crashOf, startFailureOf, startWorker, workerScript } from './web-worker.ts';
 
 /** A node's worker, as seen by the thread that supervises it. */
 export interface NodeWorker {
@@ -67,9 +67,6 @@ export function useLauncher(replacement: Launcher): void {
   launcher = replacement;
 }
 
-const WORKER_REMEDY =
-  "serve the package's worker.js from the page's origin, and pass its URL to spawn as workerUrl";
-
 function launchWebWorker(
   node: NodeDescription,
   script: URL | string | undefined,
@@ -77,25 +74,23 @@ function launchWebWorker(
 ): NodeWorker {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
-  const workerUrl = script ?? new URL('./worker.js', import.meta.url);
-  let worker: Worker;
-  try {
-    worker = new Worker(workerUrl, { type: 'module', name: node.name ?? 'backtab node' });
-  } catch (cause) {
-    // The address is none, or of another origin.
-    throw new Error(`cannot start the worker (${messageOf(cause)}): ${WORKER_REMEDY}`, { cause });
-  }
-  // cast: the worker is ours and posts nothing else (see protocol.ts).
-  worker.onmessage = (event) => events.message(event.data as FromWorker);
+  const worker = startWorker(script, node.name ?? 'backtab node');
+  const url = workerScript(script);
+  let hasPosted = false;
+  let isTerminated = false;
+  worker.onmessage = (event) => {
+    hasPosted = true;
+    // cast: the worker is ours and posts nothing else (see protocol.ts).
+    events.message(event.data as FromWorker);
+  };
+  const fail = (reason: string): void => {
+    if (!isTerminated) events.failed(reason);
+  };
   worker.onerror = (event) => {
     event.preventDefault();
-    // A script that ran and failed says why; one that could not be loaded has no message.
-    const { message } = event as Partial<ErrorEvent>;
-    events.failed(
-      message === undefined || message === ''
-        ? `cannot load the worker script ${hideCredentials(String(workerUrl))}: ${WORKER_REMEDY}`
-        : `the node's worker at ${hideCredentials(String(workerUrl))} failed: ${message}`,
-    );
+    const { message = '' } = event as Partial<ErrorEvent>;
+    if (hasPosted) fail(crashOf(url, message));
+    else void startFailureOf(url, message).then(fail);
   };
   const onPageHide = (): void => events.pagehide();
   addEventListener('pagehide', onPageHide);
@@ -104,9 +99,10 @@ function launchWebWorker(
   // held in a network across machines. Without the id, that node only has to wait.
   if (typeof node.carrier === 'object') platform.host.machine().catch(() => undefined);
   return {
-    ports: originPorts(String(workerUrl)),
+    ports: originPorts(url),
     post: (message, transfer) => worker.postMessage(message, transfer),
     terminate() {
+      isTerminated = true;
       worker.terminate();
       removeEventListener('pagehide', onPageHide);
       return undefined;

@@ -1,3 +1,4 @@
+import { pageUrl } from '../urls.ts';
 import type { LayerFileName, LayerUrls } from '../wasi/layers.ts';
 
 /**
@@ -14,7 +15,10 @@ export function layerUrls(): LayerUrls {
       http: new URL('./wasi-http.js', import.meta.url),
       'http-p3': new URL('./wasi-http-p3.js', import.meta.url),
     };
-    return Object.fromEntries(Object.entries(urls).map(([name, { href }]) => [name, href]));
+    // Turbopack's URLs have only a path.
+    return Object.fromEntries(
+      Object.entries(urls).map(([name, { href }]) => [name, new URL(href, pageUrl()).href]),
+    );
   } catch {
     // A bundle that is no module has no URL of its own. The worker then looks beside itself.
     return {};

@@ -1,11 +1,11 @@
 import type { LogWriter, WriteLogMessage } from '../disk/index.ts';
+import { startWorker } from './web-worker.ts';
 
 /** Writes to a disk's log in a short-lived worker, because a page cannot write to a file in place. */
 export const writeLogInWorker: LogWriter = async (file, writes) => {
-  const script = new URL('./worker.js', import.meta.url);
   let worker: Worker | undefined;
   try {
-    const started = (worker = new Worker(script, { type: 'module', name: 'backtab log' }));
+    const started = (worker = startWorker(undefined, 'backtab log'));
     return await new Promise((resolve) => {
       started.onmessage = ({ data }) => resolve(data === true);
       started.onerror = (event) => {

@@ -1,5 +1,6 @@
 import { PortExchange, type PortBroker } from '../net/carrier/port.ts';
 import type { FoundPort, PortWish } from '../common/protocol.ts';
+import { foreignOriginOf } from '../hosting.ts';
 import { platform } from './platform.ts';
 
 /** Connects what asks for a port in this page, nodes and the page itself. */
@@ -55,6 +56,8 @@ class OriginPorts implements PortBroker {
   #connect(): MessagePort | null {
     // Workers can spawn nodes, too, and have none; nor have some browsers for phones.
     if (typeof SharedWorker === 'undefined') return null;
+    // Pages cannot share a script of another origin, because each has a loader of its own.
+    if (foreignOriginOf(this.#script) !== undefined) return null;
     try {
       const { port } = new SharedWorker(this.#script, { type: 'module', name: 'backtab ports' });
       port.onmessage = ({ data }: MessageEvent<FoundPort>) => {

@@ -1,4 +1,5 @@
 import { every } from '../host/clock.ts';
+import { foreignOriginOf, remedyFor, scriptProblem } from '../hosting.ts';
 import { isHostname, scriptsLocks, urlOf, type Site } from '../service-worker/sites.ts';
 import { platform } from './platform.ts';
 
@@ -24,7 +25,10 @@ export interface SiteOptions {
    * such as `localhost`. The default is the node's.
    */
   readonly hostname?: string | undefined;
-  /** The URL of the package's `service-worker.js`. By default it is next to `index.js`. */
+  /**
+   * The URL of the package's `service-worker.js`. By default it is next to `index.js`. It must have the page's
+   * origin. If the package is on a CDN, serve a copy, or a script that passes the CDN's URL to `importScripts`.
+   */
   readonly workerUrl?: URL | string;
 }
 
@@ -49,12 +53,18 @@ export async function openSite(site: Site, options: SiteOptions): Promise<string
     document.baseURI,
   );
   const scope = new URL('node/', script).href;
-  const registration = await container.register(script, { scope }).catch((error: unknown) => {
-    throw new Error(
-      `cannot register the service worker ${script.href}: serve the package's service-worker.js with ` +
-        `your page, and pass its URL as the workerUrl option (${String(error)})`,
-      { cause: error },
+  const registration = await container.register(script, { scope }).catch(async (cause: unknown) => {
+    const problem =
+      foreignOriginOf(script.href) === undefined
+        ? ((await scriptProblem(script.href)) ?? String(cause))
+        : "browsers accept only one of the page's own origin";
+    const remedy = remedyFor(
+      script.href,
+      "serve the package's service-worker.js with your page, and pass its URL as the workerUrl option",
     );
+    throw new Error(`cannot register the service worker ${script.href}: ${remedy} (${problem})`, {
+      cause,
+    });
   });
   await activated(registration);
   if (!kept.has(scope)) {

@@ -1,5 +1,6 @@
 /** Reads and writes whole files, on this machine or at a URL. */
 import { builtin } from '../common/builtin.ts';
+import { fetchFile, remedyFor, successOf } from '../hosting.ts';
 import { fetchUrl, nameOfUrl, pageUrl, parseUrl, reasonOf } from '../urls.ts';
 import { codeOf } from '../thrown.ts';
 import { isHeld, readKeepingLocks } from '../common/held-files.ts';
@@ -31,18 +32,15 @@ export function nameOf(url: URL): string {
  * Reads a file of this machine, or downloads one.
  *
  * @param remedy - What the user can do if it fails.
- * @throws Error with the `code` of the system, or `ENOENT` for HTTP 404.
+ * @throws Error with the `code` of the system, or `ENOENT` for HTTP 404 and for an HTML page in place of the file.
  */
 export async function readWhole(url: URL, remedy: string): Promise<Uint8Array> {
   try {
     if (url.protocol === 'file:') return await readFile(nameOf(url));
-    return await download(async (signal) => {
-      const response = successOf(await fetchUrl(url.href, { signal }));
-      return new Uint8Array(await response.arrayBuffer());
-    });
+    return (await download((signal) => fetchFile(url.href, signal))).bytes;
   } catch (cause) {
     const verb = url.protocol === 'file:' ? 'read' : 'fetched';
-    throw failure(`${nameOf(url)} cannot be ${verb}`, cause, remedy);
+    throw failure(`${nameOf(url)} cannot be ${verb}`, cause, remedyFor(url.href, remedy));
   }
 }
 
@@ -78,17 +76,10 @@ async function readFile(path: string): Promise<Uint8Array> {
   }
 }
 
-function successOf(response: Response): Response {
-  if (response.ok) return response;
-  void response.body?.cancel();
-  const error = new Error(`HTTP ${response.status}`);
-  throw Object.assign(error, { status: response.status });
-}
-
 function failure(what: string, cause: unknown, remedy: string): Error {
   const code = codeOf(cause);
   const message = `${what} (${typeof code === 'string' ? code : reasonOf(cause)}); ${remedy}`;
-  const isMissing = cause instanceof Error && 'status' in cause && cause.status === 404;
+  const isMissing = cause instanceof Error && 'isMissing' in cause;
   return Object.assign(new Error(message, { cause }), {
     code: isMissing ? 'ENOENT' : (code ?? 'EIO'),
   });

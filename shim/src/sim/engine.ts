@@ -2,7 +2,8 @@
 import { readKeepingLocks } from '../common/held-files.ts';
 import { hex } from '../hex.ts';
 import { RealHost } from '../host/real-host.ts';
-import { fetchUrl, nameOfUrl, reasonOf } from '../urls.ts';
+import { fetchFile } from '../hosting.ts';
+import { nameOfUrl, reasonOf } from '../urls.ts';
 import { SimulationError } from './error.ts';
 
 /** Set by the build; absent when the sources run as they are. */
@@ -29,9 +30,7 @@ export async function download(location: string | URL): Promise<Uint8Array<Array
       return new Uint8Array(readKeepingLocks(url.startsWith('file:') ? new URL(url) : url));
     }
     const base = typeof document === 'object' ? document.baseURI : undefined;
-    const response = await fetchUrl(URL.parse(url, base)?.href ?? url, {});
-    if (!response.ok) throw new Error(`HTTP ${response.status}`);
-    return new Uint8Array(await response.arrayBuffer());
+    return (await fetchFile(URL.parse(url, base)?.href ?? url)).bytes;
   } catch (cause) {
     const name = URL.canParse(url) ? nameOfUrl(url) : url;
     const isMissing = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';

@@ -7,6 +7,7 @@
  */
 import type { Host } from '../host/host.ts';
 import { perHost } from '../host/per-host.ts';
+import { importFailure } from '../hosting.ts';
 import * as p1 from './p1/index.ts';
 import { sharedModules } from './shared-modules.ts';
 
@@ -92,10 +93,8 @@ async function importLayer(name: LayerName, url: string | undefined): Promise<ob
     if (!url.endsWith(`/${file}`)) return await fromPage(url);
     return await entries[name]().catch(() => fromPage(url));
   } catch (cause) {
-    throw new Error(
-      `cannot load the code that this node needs: serve the package's ${file} next to its worker.js`,
-      { cause },
-    );
+    const remedy = `serve the package's ${file} next to its worker.js`;
+    throw await importFailure('the code that this node needs', remedy, cause, url);
   }
 }
 

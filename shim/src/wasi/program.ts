@@ -298,6 +298,11 @@ async function compile(host: Host, bytes: Uint8Array<ArrayBuffer>): Promise<WebA
   try {
     return await host.compile(bytes);
   } catch (error) {
+    if (/\bCSP\b|Content.Security.Policy/i.test(String(error))) {
+      throw new ProgramError(
+        "the Content-Security-Policy forbids WebAssembly; add 'wasm-unsafe-eval' to its script-src",
+      );
+    }
     if (!(error instanceof WebAssembly.CompileError)) throw error;
     // Engines report a proposal that they lack in the same way.
     throw new ProgramError(

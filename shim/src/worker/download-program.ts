@@ -1,5 +1,6 @@
 import type { Host } from '../host/host.ts';
-import { fetchUrl, nameOfUrl, reasonOf } from '../urls.ts';
+import { fetchFile, remedyFor } from '../hosting.ts';
+import { nameOfUrl, reasonOf } from '../urls.ts';
 
 /**
  * Resolves to the program, which may be served as a gzip file.
@@ -13,17 +14,18 @@ export async function downloadProgram(
 ): Promise<Uint8Array<ArrayBuffer>> {
   let problem;
   try {
-    const response = await fetchUrl(url, { signal });
-    if (response.ok) return await contentsOf(host, response);
-    problem = `HTTP ${response.status}`;
+    return await contentsOf(host, (await fetchFile(url, signal)).bytes);
   } catch (error) {
     problem = reasonOf(error);
   }
-  throw new Error(`the program ${nameOfUrl(url)} cannot be fetched: ${problem}; check its URL`);
+  const remedy = remedyFor(url, 'check its URL');
+  throw new Error(`the program ${nameOfUrl(url)} cannot be fetched: ${problem}; ${remedy}`);
 }
 
-async function contentsOf(host: Host, response: Response): Promise<Uint8Array<ArrayBuffer>> {
-  const bytes = new Uint8Array(await response.arrayBuffer());
+async function contentsOf(
+  host: Host,
+  bytes: Uint8Array<ArrayBuffer>,
+): Promise<Uint8Array<ArrayBuffer>> {
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
   const plain = new Blob([bytes]).stream().pipeThrough(host.decompressor('gzip'));
   return new Uint8Array(await new Response(plain).arrayBuffer());

@@ -1,6 +1,5 @@
 /** A page that is made by a bundler, from the runtime's package, in Chromium. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,6 +9,7 @@ import sirv from 'sirv';
 import { root, runOk } from '../../support/sdk.ts';
 import { preview1Command } from '../../../shim/src/wasi/testing/programs.ts';
 import { startFreshBrowser, type FreshBrowser } from '../../support/browser.ts';
+import { serveWithVite } from '../../browser/hosting/vite.ts';
 import { Project } from './project.ts';
 
 /** Beside esbuild, which the checkout has. */
@@ -129,33 +129,10 @@ suite('a page from a bundler', () => {
     assert.match(await loadWithNats('vite'), noNatsServer);
   });
 
-  test('nor does its development server', async () => {
-    const vite = spawn(
-      process.execPath,
-      ['node_modules/vite/bin/vite.js', '--host', '127.0.0.1', '--port', '0'],
-      {
-        cwd: project.directory,
-        stdio: ['ignore', 'pipe', 'inherit'],
-        // With colours, as under CI=true, the address would not be one piece.
-        env: { ...process.env, NO_COLOR: '1' },
-      },
-    );
-    try {
-      const url = await new Promise<string>((resolve, reject) => {
-        let printed = '';
-        // Read on to the end: Vite fails when nobody takes what it prints.
-        vite.stdout.setEncoding('utf8').on('data', (text: string) => {
-          printed += text;
-          const [address] = /http:\/\/127\.0\.0\.1:\d+/.exec(printed) ?? [];
-          if (address !== undefined) resolve(address);
-        });
-        vite.on('exit', () => reject(new Error(printed)));
-      });
-      assert.equal(await load(url), 'hello');
-      assert.equal(await load(`${url}/?old&archive`), 'old');
-    } finally {
-      vite.kill();
-    }
+  test('nor does its development server', async (t) => {
+    const url = await serveWithVite(t, 'node_modules/vite', project.directory);
+    assert.equal(await load(url), 'hello');
+    assert.equal(await load(`${url}?old&archive`), 'old');
   });
 
   test('nor does webpack', async () => {
@@ -173,7 +150,7 @@ suite('a page from a bundler', () => {
     assert.equal(await load(`${origin}/esbuild/?old&archive`), 'old');
     assert.match(
       await loadWithNats('esbuild'),
-      /esbuild\/nats\.js: serve .* entry point backtab\/nats\)$/,
+      /esbuild\/nats\.js \(HTTP 404\): serve .* entry point backtab\/nats\)$/,
     );
     await esbuild('main.js', ...workers, ...options, '--splitting');
     await runAll('esbuild');
@@ -187,16 +164,13 @@ suite('a page from a bundler', () => {
     const alone = `${origin}/esbuild-alone/`;
     assert.equal(
       await load(alone),
-      `cannot load the worker script ${alone}worker.js: serve the package's worker.js from the ` +
-        "page's origin, and pass its URL to spawn as workerUrl",
+      `cannot load the worker script ${alone}worker.js (HTTP 404): serve the package's worker.js, ` +
+        'and pass its URL as the option workerUrl',
     );
     const elsewhere = `${dist}/worker.js`;
     assert.equal(await load(`${alone}?worker=${elsewhere}`), 'hello');
     assert.equal(await load(`${alone}?old&archive&worker=${elsewhere}`), 'old');
-    assert.match(
-      await load(`${alone}?worker=http://localhost:1/`),
-      /cannot start the worker .*workerUrl/,
-    );
+    assert.match(await load(`${alone}?worker=http://[`), /cannot start the worker .*workerUrl/);
     copyFileSync(
       join(project.directory, elsewhere),
       join(project.directory, 'esbuild-alone/worker.js'),

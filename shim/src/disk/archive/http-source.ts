@@ -1,6 +1,7 @@
 import { concatenate } from '../../concatenate.ts';
 import { type Clock, sleep } from '../../host/clock.ts';
-import { fetchUrl, reasonOf } from '../../urls.ts';
+import { HTML_INSTEAD, isHtmlInstead, refusalOf, remedyFor, SNIFFED_SIZE } from '../../hosting.ts';
+import { fetchUrl } from '../../urls.ts';
 import { DiskError } from '../error.ts';
 import { isCompressedResponse } from './compression.ts';
 import {
@@ -134,12 +135,14 @@ export class HttpSource implements Source {
       this.#version ??= version;
       if (status !== 206) {
         const copy = await keep(body);
+        this.#refusePage(response, await copy.read(0, SNIFFED_SIZE));
         // Another file, such as a maintenance page, would make all later reads fail.
         if (!hasChanged) this.#copy = copy;
         return await copy.read(offset, length);
       }
       if (isCompressedResponse(response) || Number(first) !== offset) throw wrongRange();
       const bytes = await collect(body, length);
+      if (offset === 0) this.#refusePage(response, bytes);
       if (bytes.length !== Number(headers.get('content-length') ?? bytes.length))
         throw wrongRange();
       // A server may send less than was asked for.
@@ -150,6 +153,10 @@ export class HttpSource implements Source {
     } finally {
       abort();
     }
+  }
+
+  #refusePage(response: Response, start: Uint8Array): void {
+    if (isHtmlInstead(this.#url, response, start)) throw missing(this.#url, HTML_INSTEAD);
   }
 
   async #request(range: string | undefined): Promise<Answer> {
@@ -164,7 +171,7 @@ export class HttpSource implements Source {
         throw new TransientError(
           controller.signal.aborted
             ? `the server has sent nothing for ${stallMs / 1000} s; check the connection`
-            : `the request failed (${reasonOf(cause)}); check the connection, and that a server of another origin allows it (CORS)`,
+            : `the request failed (${refusalOf(this.#url, cause)}); check the connection and the URL`,
         );
       } finally {
         cancel();
@@ -181,7 +188,7 @@ export class HttpSource implements Source {
     const abort = (): void => controller.abort();
     if (!response.ok && (response.status !== 416 || range === undefined)) {
       abort();
-      throw statusError(response.status);
+      throw statusError(this.#url, response.status);
     }
     const count = (bytes: number): void => this.#options.onprogress?.((this.#received += bytes));
     async function* body(): AsyncGenerator<Uint8Array> {
@@ -224,9 +231,13 @@ function isTransient(status: number): boolean {
   return status === 408 || status === 429 || (status >= 500 && status !== 501);
 }
 
-function statusError(status: number): DiskError {
+function missing(url: string, reason: string): DiskError {
+  return new DiskError('ENOENT', `${reason}; ${remedyFor(url, 'check the URL')}`);
+}
+
+function statusError(url: string, status: number): DiskError {
   const answer = `the server answers with HTTP ${status}`;
-  if (status === 404 || status === 410) return new DiskError('ENOENT', `${answer}; check the URL`);
+  if (status === 404 || status === 410) return missing(url, answer);
   if (status === 401 || status === 403) {
     return new DiskError('EIO', `${answer}; check the URL, and its password or token`);
   }

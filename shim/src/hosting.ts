@@ -1,0 +1,118 @@
+/** Downloads files, and explains what a web server or a page's policy has done wrong. Browsers tell only the console. */
+import { fetchUrl, nameOfUrl, reasonOf } from './urls.ts';
+
+/** The reason for a file in whose place a host has sent a page, as hosts of single-page apps do. */
+export const HTML_INSTEAD =
+  'the server answered with an HTML page, so the file is probably missing';
+
+/** How many bytes {@link isHtmlInstead} looks at. */
+export const SNIFFED_SIZE = 4096;
+
+/** How long the search for the cause of a failure may delay its report, in ms. */
+const DIAGNOSIS_MS = 5000;
+
+const HTML =
+  /^\s*(<\?xml[^>]*>\s*)?<(!--|(!doctype\s+html|html|head|body|base|meta|link|title|script|style|main|div|h\d|p|pre|a)[\s>])[^\0]*$/i;
+const NAME_OF_PAGE = /(\/|\.[sx]?html?)$/i;
+const NAME_OF_NO_PAGE = /\.(wasm|bin|snapshot|img|tar|t?gz|zst|whl|sql|json|m?js)$/i;
+
+/**
+ * Whether a response is a page although another file was asked for. Neither the type nor the contents prove that
+ * alone: some hosts call every file HTML, and an application's templates look like it.
+ */
+export function isHtmlInstead(url: string, { headers }: Response, start: Uint8Array): boolean {
+  const { protocol, pathname } = new URL(url);
+  if (!protocol.startsWith('http') || NAME_OF_PAGE.test(pathname)) return false;
+  const isSuspect =
+    /html/i.test(headers.get('content-type') ?? '') || NAME_OF_NO_PAGE.test(pathname);
+  return isSuspect && HTML.test(new TextDecoder().decode(start.subarray(0, SNIFFED_SIZE)));
+}
+
+/** The origin of an absolute web URL, if this is a browser and the page has another. */
+export function foreignOriginOf(url: string): string | undefined {
+  if (typeof origin !== 'string' || !/^https?:/.test(url)) return undefined;
+  const other = URL.parse(url)?.origin;
+  return other === origin ? undefined : other;
+}
+
+/** What to do about a missing file. Before version 8, Vite moves a dependency's code without its files. */
+export function remedyFor(url: string, usual: string): string {
+  return /^https?:\/\/[^/]+\/[^?]*\bvite\b[^?]*\/deps\//.test(url)
+    ? "Vite has pre-bundled a dependency without its files, so add each dependency that uses backtab to optimizeDeps.exclude in Vite's configuration"
+    : usual;
+}
+
+/** Why a request has had no response. A browser gives the same error for all causes. */
+export function refusalOf(url: string, error: unknown): string {
+  const other = foreignOriginOf(url);
+  if (other === undefined) return reasonOf(error);
+  return `${other} is unreachable, sends no Access-Control-Allow-Origin header for this file (CORS), or is not in the connect-src of the page's Content-Security-Policy`;
+}
+
+/**
+ * Downloads the file at an absolute URL.
+ *
+ * @throws Error whose message is only the reason. It has `isMissing` if the server has no such file.
+ */
+export async function fetchFile(
+  url: string,
+  signal: AbortSignal | null = null,
+): Promise<{ response: Response; bytes: Uint8Array<ArrayBuffer> }> {
+  const response = await fetchUrl(url, { signal }).catch((error: unknown) => {
+    throw new Error(refusalOf(url, error));
+  });
+  const body = await successOf(response)
+    .arrayBuffer()
+    .catch((error: unknown) => {
+      throw new Error(reasonOf(error));
+    });
+  const bytes = new Uint8Array(body);
+  if (isHtmlInstead(url, response, bytes))
+    throw Object.assign(new Error(HTML_INSTEAD), { isMissing: true });
+  return { response, bytes };
+}
+
+/** @throws Error as {@link fetchFile} does, for a status that is no success. */
+export function successOf(response: Response): Response {
+  if (response.ok) return response;
+  void response.body?.cancel();
+  const { status } = response;
+  throw Object.assign(
+    new Error(`HTTP ${status}`),
+    { status },
+    status === 404 && { isMissing: true },
+  );
+}
+
+/** Downloads a script that the browser has refused. Resolves to what is wrong with the response, if anything. */
+export async function scriptProblem(url: string): Promise<string | undefined> {
+  if (!/^https?:/.test(url)) return undefined;
+  try {
+    // oxlint-disable-next-line eslint-js/no-restricted-syntax -- only real downloads get here
+    const { response } = await fetchFile(url, AbortSignal.timeout(DIAGNOSIS_MS));
+    const type = response.headers.get('content-type') ?? '';
+    if (!/(java|ecma)script/i.test(type))
+      return `the server sends it with the Content-Type "${type}" instead of text/javascript`;
+    const moved = foreignOriginOf(url) === undefined && foreignOriginOf(response.url) !== undefined;
+    return moved ? `it redirects to another origin, ${nameOfUrl(response.url)}` : undefined;
+  } catch (error) {
+    return reasonOf(error);
+  }
+}
+
+/** The URL in the error of an `import()`, or an empty string. Only a bundler knows the names of its chunks. */
+export function urlInError(error: unknown): string {
+  return /https?:\/\/[^\s"'”)]+/.exec(String(error))?.[0] ?? '';
+}
+
+/** Makes the error for an `import()` that has failed. */
+export async function importFailure(
+  what: string,
+  remedy: string,
+  cause: unknown,
+  url = urlInError(cause),
+): Promise<Error> {
+  const problem = await scriptProblem(url);
+  const reason = problem === undefined ? '' : ` (${problem})`;
+  return new Error(`cannot load ${what}${reason}: ${remedyFor(url, remedy)}`, { cause });
+}
