@@ -107,8 +107,8 @@ function rootOf(given: Source, option: string): Place | Folder {
   if (userFiles.isLocation(given)) {
     const url = userFiles.locate(given);
     if (userFiles.isDirectory(url)) return localFolder(url);
-    const isRemoteFolder = url.protocol !== 'file:' && url.pathname.endsWith('/');
-    const place = placeOf(url, isRemoteFolder ? REMOTE_FOLDER : 'check the URL');
+    const mayBeFolder = url.protocol !== 'file:' && /\/[^.]*$/.test(url.pathname);
+    const place = placeOf(url, mayBeFolder ? `check the URL; ${REMOTE_FOLDER}` : 'check the URL');
     return /^(data|blob):$/.test(url.protocol) ? { ...place, name: option } : place;
   }
   if (!isBlob(given)) return givenFolder(given, 'the folder');

@@ -10,6 +10,7 @@ import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts'
 import { platform } from './platform.ts';
 import { askForProcesses } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
+import { importFailure } from '../hosting.ts';
 import { natsModule } from './nats-module.ts';
 import { openSite, type SiteOptions } from './site.ts';
 import { joiningSockets, type JoiningSockets } from './sockets.ts';
@@ -115,7 +116,13 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
     },
     async fetch(input, init) {
       // The HTTP parser is larger than all that most pages need.
-      const { createFetch } = await import('../net/http/fetch.ts');
+      const { createFetch } = await import('../net/http/fetch.ts').catch(async (cause: unknown) => {
+        throw await importFailure(
+          'the HTTP client',
+          "serve the package's fetch.js next to its index.js",
+          cause,
+        );
+      });
       return (fetch ??= createFetch(platform.host, connect))(input, init);
     },
     inspect: () =>

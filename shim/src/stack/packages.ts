@@ -1,5 +1,6 @@
 /** Finds server packages, and says what a stack uses of them. */
 import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../index.ts';
+import { scriptProblem, urlInError } from '../hosting.ts';
 import { codeOf, messageOf } from '../thrown.ts';
 import { specifierOf } from '../common/package-name.ts';
 import { hasFileSystem } from './sources.ts';
@@ -55,9 +56,10 @@ export interface FoundPackage {
 export async function importServer(name: string, beside?: string): Promise<FoundPackage> {
   const specifier = specifierOf(name);
   if (!hasFileSystem()) {
-    const module = await load(specifier).catch((cause: unknown) => {
+    const module = await load(specifier).catch(async (cause: unknown) => {
+      const problem = (await scriptProblem(urlInError(cause))) ?? messageOf(cause);
       const remedy = `import it in your page, and pass it in the option "servers" as "${name}"`;
-      throw new Error(`${specifier} cannot be imported; ${remedy}`, { cause });
+      throw new Error(`${specifier} cannot be imported; ${remedy} (${problem})`, { cause });
     });
     return { module: asPackage(module, specifier) };
   }

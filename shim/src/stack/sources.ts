@@ -1,6 +1,7 @@
 /** Where the files come from that a cluster file names: this machine, or a web server. */
 import { builtin } from '../common/builtin.ts';
-import { fetchUrl, nameOfUrl, pageUrl, parseUrl, reasonOf } from '../urls.ts';
+import { fetchFile } from '../hosting.ts';
+import { nameOfUrl, pageUrl, parseUrl } from '../urls.ts';
 import { codeOf, messageOf } from '../thrown.ts';
 import { HeldFiles, readKeepingLocks } from '../common/held-files.ts';
 
@@ -112,14 +113,7 @@ const webSource: Source = {
   },
   urlOf: (url) => url,
   nameOf: nameOfUrl,
-  async read(url, signal) {
-    const response = await fetchUrl(url, { signal: signal ?? null });
-    if (!response.ok) throw new Error(`HTTP ${response.status}`);
-    const body = await response.arrayBuffer().catch((error: unknown) => {
-      throw new Error(reasonOf(error));
-    });
-    return new Uint8Array(body);
-  },
+  read: async (url, signal) => (await fetchFile(url, signal)).bytes,
   list: () =>
     Promise.reject(
       new Error(
