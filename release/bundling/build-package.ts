@@ -9,7 +9,7 @@ import manifest from '../../package.json' with { type: 'json' };
 import { bundle, forTool } from './bundle.ts';
 import './cli.mjs';
 import { externalLibrary } from './external-library.mjs';
-import { nodeModule, nodeScript, writeRequireEntry } from './node-bundle.ts';
+import { nodeModule, nodeScript, writeDevelopmentEntry, writeRequireEntry } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';
 import { pruneTypes } from './prune-types.ts';
 import { buildServiceWorker } from './service-worker.mjs';
@@ -118,6 +118,8 @@ const nodeRuntime = await Promise.all([
 ]);
 writeRequireEntry('shim/dist');
 writeRequireEntry('shim/dist', 'server-');
+// A pre-bundled layer would contain a second copy of the runtime.
+for (const page of ['index.js', 'server.js', 'stack.js']) writeDevelopmentEntry('shim/dist', page);
 // Every node downloads and parses it. Names stay, for stack traces.
 const compact = { minifyWhitespace: true, lineLimit: 200 };
 const worker = await buildWorker('shim/dist', { ...compact, sourcemap: true, forNode: true });

@@ -39,11 +39,25 @@ export function entryConditions(directory: string, page = 'index.js'): object {
   const [browser, module, script, either] = [page, 'node.js', 'node.cjs', EITHER].map(
     (file) => `${directory}/${file}`,
   );
+  const bundled = { development: developmentEntryOf(`${directory}/${page}`), default: browser };
   return {
-    browser: { module: browser, 'module-sync': module, require: either, default: browser },
+    browser: { module: bundled, 'module-sync': module, require: either, default: browser },
     node: { 'module-sync': module, require: script, default: module },
     default: browser,
   };
+}
+
+const developmentEntryOf = (page: string): string => page.replace(/\.js$/, '-dev.jsx');
+
+/**
+ * Writes the file that development servers get for a module. Before version 8, Vite's moves a dependency's code
+ * away from its workers and programs, unless its entry has an ending such as this one, which all bundlers read.
+ */
+export function writeDevelopmentEntry(directory: string, page: string): void {
+  writeFileSync(
+    join(directory, developmentEntryOf(page)),
+    `// This file's ending keeps Vite from pre-bundling the package.\nexport * from './${page}';\n`,
+  );
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   entryConditions,
   nodeModule,
   nodeScript,
+  writeDevelopmentEntry,
   writeRequireEntry,
 } from '../bundling/node-bundle.ts';
 import { runVisibly } from '../dist/commands.ts';
@@ -38,14 +39,9 @@ const serverBesideRuntime: Plugin = {
     const [filter, namespace] = [/^backtab\/server$/, 'import-map'];
     plugin.onResolve({ filter }, ({ path }) => ({ path, namespace }));
     plugin.onLoad({ filter, namespace }, () => ({
-      contents: `function serverUrl() {
-        try {
-          return import.meta.resolve('backtab/server');
-        } catch {
-          return new URL('server.js', import.meta.resolve('backtab')).href;
-        }
-      }
-      export const { ${Object.keys(contract).join()} } = await import(serverUrl());`,
+      contents: `import { importServerModule } from './shim/src/server/beside-runtime.ts';
+      export const { ${Object.keys(contract).join()} } = await importServerModule();`,
+      resolveDir: root,
     }));
   },
 };
@@ -206,6 +202,7 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
       write('command.js', staged.node, { ...executable, entryPoints: [start.command] }),
   ]);
   writeRequireEntry(directory);
+  writeDevelopmentEntry(directory, FOR_BUNDLERS);
   const licenses = [
     manifest.license,
     'MIT',
