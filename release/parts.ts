@@ -202,6 +202,12 @@ export const packageParts: Part[] = [
   ...pageParts,
   ...examples,
   ...otherNodes,
+  node('hosting', 'tests/browser/hosting/hosts', { needs, ports: ['redis'] }),
+  node('hosting', 'tests/browser/hosting/bundled', { long, needs, ports: ['redis'] }),
+  node('hosting-firefox', 'tests/browser/hosting/hosts', {
+    ...{ long, needs, ports: ['redis'] },
+    env: { BACKTAB_TEST_BROWSER: 'firefox' },
+  }),
   node('webkit', 'tests/browser/webkit/*', { long, setup: ['webkit'] }),
   node('upgrade', 'tests/packages/npm/release-upgrade', {
     ...{ releaseOnly, ports: ['redis'] },
