@@ -2,6 +2,7 @@
 import { browserProblem } from '../abi/browser-problem.ts';
 import { checkSignalName } from '../common/start-options.ts';
 import { abortable } from '../host/abortable.ts';
+import { importFailure } from '../hosting.ts';
 import type * as sharing from '../sharing/index.ts';
 import type { NodeSource } from '../sharing/node.ts';
 import type { Runtime } from '../sharing/service.ts';
@@ -19,9 +20,9 @@ export async function loadSharing(
   launcher.check();
   const problem = platform.hasTabs ? browserProblem() : undefined;
   if (problem !== undefined) throw new Error(problem);
-  const loading = import('../sharing/index.ts').catch((cause: unknown) => {
-    const remedy = "serve it beside the package's index.js";
-    throw new Error(`cannot load sharing.js (${messageOf(cause)}): ${remedy}`, { cause });
+  const loading = import('../sharing/index.ts').catch(async (cause: unknown) => {
+    const remedy = "serve the package's sharing.js next to its index.js";
+    throw await importFailure('the code of the option shared', remedy, cause);
   });
   return { ...(await abortable(loading, signal)), runtime: { platform, deleteDisk } };
 }

@@ -1,5 +1,3 @@
-import { NetError } from '../errors.ts';
-
 /** The ways in which an HTTP exchange fails although the network works. */
 export type HttpFailure =
   /** The message is not valid HTTP. */
@@ -49,7 +47,8 @@ export function stalled(): HttpError {
 
 /** Whether an error says that the connection has ended. */
 export function isLoss(error: unknown): boolean {
+  // Not instanceof NetError: fetch.js would have its own copy of that class.
   return (
-    error instanceof NetError || (error instanceof HttpError && error.failure === 'incomplete')
+    asError(error).name === 'NetworkError' || (error instanceof HttpError && error.failure === 'incomplete')
   );
 }
