@@ -71,7 +71,7 @@ export async function runClient(
   const writer = node.stdin.getWriter();
   // A client need not read all of it.
   void Promise.allSettled([writer.write(bytesOf(input)), writer.close()]);
-  const [stdout, errors, { status, message }] = await Promise.all([
+  const [stdout, errors, { status, message, code }] = await Promise.all([
     binary.readAll(node.stdout),
     binary.readAll(node.stderr),
     node.exited,
@@ -79,7 +79,7 @@ export async function runClient(
   signal?.removeEventListener('abort', kill);
   onStderr?.(textOf(errors));
   if (status === 0) return stdout;
-  throw clientError(name, status, textOf(errors), message);
+  throw Object.assign(clientError(name, status, textOf(errors), message), code && { code });
 }
 
 /** @param message - Why the node has ended, if the client did not exit by itself. */
