@@ -142,12 +142,13 @@ export class Handle<View> implements Subscriber<View> {
     const conflict = Object.keys({ ...own, ...contract }).find((key) => own[key] !== contract[key]);
     if (conflict !== undefined) {
       const remedy = 'reload or close the tabs that use it, or use another name or network';
-      return this.onfailure(
+      this.onfailure(
         coded(
           'EBUSY',
           `${title} is already running with another value of "${conflict}"; ${remedy}`,
         ),
       );
+      return;
     }
     if (!this.#hasHeard && settings !== this.service.settings)
       console.warn(

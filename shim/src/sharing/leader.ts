@@ -82,6 +82,10 @@ export class Leader<View> {
       if (exit) await host.nextTask();
       await run.stop();
       return either.aborted ? undefined : exit;
+    } catch (error) {
+      // So may one that is starting.
+      await host.nextTask();
+      throw error;
     } finally {
       for (const signal of [stop, kill]) signal.removeEventListener('abort', resign);
       resign();

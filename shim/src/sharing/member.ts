@@ -267,7 +267,10 @@ export class Member<View> {
   #onState(state: State<View>): void {
     if (this.#left || (this.#leader && this.#leader.term !== state.term)) return;
     // No tab had the turn when this one first asked.
-    if (!this.#hasBacklog) return this.#greet();
+    if (!this.#hasBacklog) {
+      this.#greet();
+      return;
+    }
     (this.#terms.get(state.term) ?? this.#beginTerm(state)).state = state;
     this.life.adopt(state.life, state.notes);
     this.#view = state.view ?? this.#view;

@@ -1,4 +1,13 @@
-/** The messages between the tabs of a service, as docs/internals/sharing.md describes them. */
+/**
+ * The messages between the tabs of a service, on the BroadcastChannel that has the name of its lock.
+ *
+ * A tab that joins sends `hello`, and the running tab answers with `backlog` and `state`. That tab sends `state` again
+ * at each change, `output` as it comes, and `ended` if the service exits. A `call` names a term, and no other term
+ * answers it. No message reports the end of a term: its lock does.
+ *
+ * Tabs of different releases meet here. The views, methods, notes, digests and default addresses belong to the
+ * format too, and an incompatible change needs a new version. The names of the services' locks never change.
+ */
 import type { ExitStatus } from '../page/spawn.ts';
 import { messageOf } from '../thrown.ts';
 import type { Chunk } from './service.ts';

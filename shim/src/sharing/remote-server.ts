@@ -31,7 +31,7 @@ export class HostedServer {
       });
     };
     const methods: Methods = {
-      idle: async () => void (await Promise.allSettled(this.#calls)),
+      idle: () => Promise.allSettled(this.#calls).then(() => undefined),
       connect: () => server.connect(),
       snapshot: async () => await (await busy(server.snapshot())).bytes(),
       restore: (bytes: Uint8Array) => busy(server.restore(bytes)),

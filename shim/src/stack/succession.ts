@@ -61,7 +61,7 @@ export class Succession {
     };
     const run = async (): Promise<Started> => {
       if (signal !== undefined || resources.length + this.#starts.size > 0)
-        await within(this.#clock, timeoutMs, abortable(wait(), signal));
+        await within(this.#clock, timeoutMs >= 1 ? timeoutMs : Infinity, abortable(wait(), signal));
       signal?.throwIfAborted();
       const started = await start();
       const plain = started.stop.bind(started);

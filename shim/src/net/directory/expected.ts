@@ -36,7 +36,7 @@ export async function whileExpected<T>(
   connect: () => Promise<T>,
 ): Promise<T> {
   const deadline = host.now() + PATIENCE_MS;
-  for (let retries = RETRIES; ; await sleep(host, PAUSE_MS)) {
+  for (let retries = RETRIES; ;) {
     try {
       return await connect();
     } catch (error) {
@@ -46,6 +46,7 @@ export async function whileExpected<T>(
       if (name === undefined) throw error;
       retries = (await listens(host, network, name)) ? retries - 1 : RETRIES;
       if (retries < 0) throw error;
+      await sleep(host, PAUSE_MS);
     }
   }
 }

@@ -49,6 +49,7 @@ export function stalled(): HttpError {
 export function isLoss(error: unknown): boolean {
   // Not instanceof NetError: fetch.js would have its own copy of that class.
   return (
-    asError(error).name === 'NetworkError' || (error instanceof HttpError && error.failure === 'incomplete')
+    asError(error).name === 'NetworkError' ||
+    (error instanceof HttpError && error.failure === 'incomplete')
   );
 }

@@ -42,7 +42,7 @@ export function createFetch(host: Host, connect: Connect): Fetch {
     const { signal, redirect } = request;
     let hop = await firstHop(request, init.headers, stream);
     let sent = 0;
-    const options = { signal, onsending: () => void sent++ };
+    const options = { signal, onsending: () => sent++ };
     try {
       for (let redirects = 0; ; redirects++) {
         const response = await client.send(originOf(hop.url), requestOf(hop), options);
