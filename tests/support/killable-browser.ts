@@ -140,9 +140,17 @@ export class KillableBrowser {
    */
   static async start(
     name: BrowserName,
-    { isolated = false, throttled = false } = {},
+    {
+      throttled = false,
+      ...served
+    }: { isolated?: boolean; directory?: string; throttled?: boolean } = {},
   ): Promise<KillableBrowser> {
-    return new KillableBrowser(name, await PageServer.start({ isolated }), throttled);
+    return new KillableBrowser(name, await PageServer.start(served), throttled);
+  }
+
+  /** As {@link PageServer.receivers}. */
+  get receivers(): PageServer['receivers'] {
+    return this.#server.receivers;
   }
 
   /**
