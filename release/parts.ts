@@ -208,6 +208,24 @@ export const packageParts: Part[] = [
     ...{ long, needs, ports: ['redis'] },
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   }),
+  node('sharing', 'tests/browser/sharing/five-tabs', { needs, ports: ['redis'] }),
+  // The headless shell has no back/forward cache.
+  node('sharing', 'tests/browser/sharing/tabs', {
+    ...{ long, ports: ['redis'] },
+    env: { BACKTAB_CHROMIUM: process.env['BACKTAB_CHROMIUM'] ?? '' },
+  }),
+  node('sharing', 'tests/browser/sharing/five-tabs', {
+    long,
+    env: { BACKTAB_SERVER: 'program', BACKTAB_ROUNDS: '20' },
+  }),
+  node('sharing-postgres', 'tests/browser/sharing/five-tabs', {
+    ...{ releaseOnly, needs, ports: ['postgres-18'] },
+    env: { BACKTAB_SERVER: 'postgres-18' },
+  }),
+  node('sharing-firefox', 'tests/browser/sharing/*', {
+    ...{ long, ports: ['redis'] },
+    env: { BACKTAB_TEST_BROWSER: 'firefox', BACKTAB_ROUNDS: '20' },
+  }),
   node('webkit', 'tests/browser/webkit/*', { long, setup: ['webkit'] }),
   node('upgrade', 'tests/packages/npm/release-upgrade', {
     ...{ releaseOnly, ports: ['redis'] },
