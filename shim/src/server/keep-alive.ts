@@ -9,14 +9,34 @@ export function keepAlive<T>(work: Promise<T>): Promise<T> {
   return work;
 }
 
+/** A package's client always reads, and says with this member whether it expects an answer. */
+const setReferenced = Symbol.for('backtab.set-referenced.1');
+
 /** The same connection, whose pending reads and writes hold the process. */
 export function withKeepAlive(connection: TCPSocketOpenInfo): TCPSocketOpenInfo {
   if (typeof process === 'undefined') return connection;
   const [reader, writer] = [connection.readable.getReader(), connection.writable.getWriter()];
+  let [isReading, isReferenced] = [false, true];
+  let release: (() => void) | undefined;
+  const update = (): void => {
+    release?.();
+    release = isReading && isReferenced ? realClock.after(Infinity, () => undefined) : undefined;
+  };
+  const setReading = (value: boolean): void => {
+    isReading = value;
+    update();
+  };
+  const control = {
+    [setReferenced](value: boolean) {
+      isReferenced = value;
+      update();
+    },
+  };
   const readable = new ReadableStream({
     type: 'bytes',
     async pull(controller) {
-      const { done, value } = await keepAlive(reader.read());
+      setReading(true);
+      const { done, value } = await reader.read().finally(() => setReading(false));
       if (done) {
         controller.close();
         controller.byobRequest?.respond(0);
@@ -31,5 +51,5 @@ export function withKeepAlive(connection: TCPSocketOpenInfo): TCPSocketOpenInfo 
     close: () => writer.close(),
     abort: (reason) => writer.abort(reason),
   });
-  return { ...connection, readable, writable };
+  return { ...connection, ...control, readable, writable };
 }
