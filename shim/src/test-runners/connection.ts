@@ -69,12 +69,15 @@ function open(address: string): Promise<Socket> {
 
 /** The pool ends it when the same worker connects again. */
 export class Connection {
+  /** Resolves when it has ended. */
+  readonly closed: Promise<void>;
   readonly #socket: Socket;
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
   #nextId = 0;
 
   private constructor(socket: Socket, warn: typeof print) {
     this.#socket = socket;
+    this.closed = new Promise((resolve) => socket.on('close', () => resolve()));
     onMessage(socket, (answer: Numbered<Answer>) => {
       answer.notices.forEach(warn);
       const pending = this.#pending.get(answer.id);

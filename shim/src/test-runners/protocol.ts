@@ -15,6 +15,8 @@ export interface ServerDescription {
   readonly env: Readonly<Record<string, string>>;
   /** What can be called, such as `psql` and `faults.crash`. */
   readonly methods: readonly string[];
+  /** Those of them that are its package's client, and the URL of that package's module. */
+  readonly client?: { readonly methods: readonly string[]; readonly beside: string } | undefined;
 }
 
 /** The servers of a test file. */

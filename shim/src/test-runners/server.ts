@@ -47,6 +47,7 @@ export function server<Package extends Server = Server>(name?: string): TestServ
     const group: unknown = Reflect.get(result, first);
     Reflect.set(result, first, second ? Object.assign({ [second]: call }, group) : call);
   }
+  Object.assign(result, file.clientOf(found));
   // cast: the pool has listed the methods of the package's server.
   return result as unknown as TestServer<Package>;
 }

@@ -1,8 +1,9 @@
 /** The servers of the test file that is running. */
 import { mainRealm } from '../nodejs/globals.ts';
+import { clientOf } from './client.ts';
 import type { Connection } from './connection.ts';
 import { isOwnModule, replacedIn } from './guard/guard.ts';
-import type { Lease, Request } from './protocol.ts';
+import type { Lease, Request, ServerDescription } from './protocol.ts';
 import { applySocketRules } from './socket-rules.ts';
 import { assign } from './variables/variables.ts';
 
@@ -23,6 +24,8 @@ export class TestFile {
   readonly lease: Lease;
   readonly #connection: Connection | Promise<Connection>;
   readonly #running: string[] = [];
+  readonly #clients = new Map<ServerDescription, object>();
+  #resets = 0;
   #overlapping: string | undefined;
   #reset: Promise<unknown> = Promise.resolve();
 
@@ -41,7 +44,23 @@ export class TestFile {
   }
 
   async request(request: Request): Promise<unknown> {
-    return await (await this.#connection).request(request);
+    const value = await (await this.#connection).request(request);
+    if (request.type === 'reset') this.#resets++;
+    return value;
+  }
+
+  /** The methods of a server's client. The file has one client, and so one session, for each server. */
+  clientOf(server: ServerDescription): object {
+    const closed = async (): Promise<void> => await (await this.#connection).closed;
+    const client =
+      this.#clients.get(server) ??
+      clientOf(
+        server,
+        closed().catch(() => undefined),
+        () => this.#resets,
+      );
+    this.#clients.set(server, client);
+    return client;
   }
 
   /**

@@ -28,7 +28,12 @@ export class Seat {
   private constructor(template: Template, server: Server, directory: string) {
     const { host, port, url, env } = server;
     const methods = [...methodsOf(server).keys()];
-    this.description = { name: template.plan.name, host, port, url, env, methods };
+    // cast: ports/shared/client/lazy.ts sets it.
+    const client = Reflect.get(
+      server,
+      Symbol.for('backtab.client.1'),
+    ) as ServerDescription['client'];
+    this.description = { name: template.plan.name, host, port, url, env, methods, client };
     this.counter = join(directory, `resets-${port}`);
     appendFileSync(this.counter, '');
     this.#advisor = new Advisor(template.plan);
