@@ -8,6 +8,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   databases: 'databases/main.ts',
   mariadb: 'mariadb/main.ts',
   servers: 'servers/main.ts',
+  queries: 'queries/main.ts',
   processes: 'processes/main.ts',
   bulk: 'bulk/main.ts',
   threads: 'threads/main.ts',
