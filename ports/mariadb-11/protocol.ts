@@ -12,6 +12,23 @@ export interface Login {
 /** A row by the names of its columns. Binary strings are bytes, and all other values are text. */
 export type Row = Record<string, string | Uint8Array | null>;
 
+/** A column of a result. */
+export interface Column {
+  readonly name: string;
+  readonly type: number;
+  readonly isBinary: boolean;
+  readonly isJson: boolean;
+}
+
+/** What the server has sent for one statement: either the first two members, or the others. */
+export interface Answer {
+  readonly columns?: Column[];
+  readonly rows?: Row[string][][];
+  readonly affectedRows?: number;
+  readonly insertId?: bigint;
+  readonly info?: string;
+}
+
 /** A connection that has logged in. */
 export interface Session {
   /** Resolves to the rows of the last result, if it has columns. @throws MariaDBError */
@@ -26,10 +43,14 @@ export interface Session {
 export class MariaDBError extends Error {
   /** Its number, such as 1213 for a deadlock. */
   readonly errno: number;
+  readonly sqlState: string;
+  /** The SQLSTATE too, as in PostgreSQL's errors. */
+  readonly code: string;
 
-  constructor(errno: number, message: string) {
+  constructor(errno: number, message: string, sqlState = 'HY000') {
     super(message);
     this.errno = errno;
+    this.sqlState = this.code = sqlState;
   }
 }
 
@@ -38,12 +59,17 @@ const FULL_PACKET = 0xffffff;
 
 /** The first bytes of payloads. */
 const [OK, NULL, END, ERROR] = [0, 0xfb, 0xfe, 0xff];
-const [COM_QUIT, COM_QUERY] = [1, 3];
+const [COM_QUIT, COM_QUERY, COM_PING] = [1, 3, 14];
 
-/** LONG_PASSWORD, CONNECT_WITH_DB, PROTOCOL_41, SECURE_CONNECTION, MULTI_STATEMENTS, MULTI_RESULTS, PLUGIN_AUTH */
-const CAPABILITIES = 0x1 | 0x8 | 0x200 | 0x8000 | 0x10000 | 0x20000 | 0x80000;
+/** CONNECT_WITH_DB, PROTOCOL_41, SECURE_CONNECTION, MULTI_STATEMENTS, MULTI_RESULTS, PLUGIN_AUTH */
+const CAPABILITIES = 0x8 | 0x200 | 0x8000 | 0x10000 | 0x20000 | 0x80000;
+const FOUND_ROWS = 0x2;
+
+/** The capability of MariaDB with which a column says that it has JSON. */
+const EXTENDED_METADATA = 0x8;
 
 /** Flags of the server's status. */
+const [IN_TRANSACTION, AUTOCOMMIT] = [0x1, 0x2];
 const [MORE_RESULTS, NO_BACKSLASH_ESCAPES, ANSI_QUOTES] = [0x8, 0x200, 0x8000];
 
 /** The numbers of collations. */
@@ -80,19 +106,28 @@ export function inSession<T>(
     try {
       return await use(client);
     } finally {
-      // The server logs a warning about each connection that ends without it.
-      await client.command(COM_QUIT).catch(() => undefined);
+      await client.quit().catch(() => undefined);
     }
   });
 }
 
-class Client implements Session {
-  readonly #server: Conversation;
+/** The rows of an answer by the names of its columns, if it has some. */
+export function rowsOf({ columns = [], rows }: Answer = {}): Row[] | undefined {
+  return rows?.map((row) =>
+    Object.fromEntries(columns.map(({ name }, index) => [name, row[index] ?? null])),
+  );
+}
+
+/** The client's side of a connection. Calls must not overlap. */
+export class Client implements Session {
+  /** The last answer with columns since this was cleared, or else the last one. */
+  answer: Answer | undefined;
+  readonly #server: Pick<Conversation, 'send' | 'receive'>;
   #sequence = 0;
   #status = 0;
   warningCount = 0;
 
-  constructor(server: Conversation) {
+  constructor(server: Pick<Conversation, 'send' | 'receive'>) {
     this.#server = server;
   }
 
@@ -101,7 +136,19 @@ class Client implements Session {
     return this.#status & ANSI_QUOTES ? "'" : `'"`;
   }
 
-  async logIn({ user, password, database = '' }: Login): Promise<void> {
+  get sqlMode(): { ansiQuotes: boolean; noBackslashEscapes: boolean } {
+    return {
+      ansiQuotes: (this.#status & ANSI_QUOTES) !== 0,
+      noBackslashEscapes: (this.#status & NO_BACKSLASH_ESCAPES) !== 0,
+    };
+  }
+
+  /** Whether the next statement would wait for a `COMMIT`. */
+  get isInTransaction(): boolean {
+    return (this.#status & (IN_TRANSACTION | AUTOCOMMIT)) !== AUTOCOMMIT;
+  }
+
+  async logIn({ user, password, database = '' }: Login, countsMatches = false): Promise<void> {
     const greeting = await this.#receive();
     // After the version and the connection's number, the salt comes in two parts.
     const at = greeting.indexOf(0) + 5;
@@ -111,8 +158,9 @@ class Client implements Session {
     ]);
     const proof = password === undefined ? new Uint8Array(0) : await proofOf(password, salt);
     const header = new Uint8Array(32);
-    new DataView(header.buffer).setUint32(0, CAPABILITIES, true);
+    new DataView(header.buffer).setUint32(0, CAPABILITIES | (countsMatches ? FOUND_ROWS : 0), true);
     header[8] = UTF8MB4;
+    header[28] = EXTENDED_METADATA;
     const names = bytesOf(`${database}\0${PLUGIN}\0`);
     await this.#send(
       binary.concatenate([header, bytesOf(`${user}\0`), Uint8Array.of(proof.length), proof, names]),
@@ -123,40 +171,60 @@ class Client implements Session {
     this.#noteStatus(answer);
   }
 
-  command(code: number, argument: string | Uint8Array = ''): Promise<void> {
+  /** Also brings the status up to date, which an error does not. */
+  async ping(): Promise<void> {
+    await this.#command(COM_PING);
+    this.#noteStatus(await this.#receive());
+  }
+
+  /** The server logs a warning about each connection that ends without it. */
+  quit(): Promise<void> {
+    return this.#command(COM_QUIT);
+  }
+
+  #command(code: number, argument: string | Uint8Array = ''): Promise<void> {
     this.#sequence = 0;
     return this.#send(binary.concatenate([Uint8Array.of(code), bytesOf(argument)]));
   }
 
   async query(sql: string | Uint8Array): Promise<Row[] | undefined> {
-    // The server answers a statement that is too long before it has all of it, and closes the connection.
-    const sending = this.command(COM_QUERY, sql).catch(() => undefined);
-    let rows: Row[] | undefined;
-    do {
-      const first = await this.#receive();
-      if (first[0] === OK) this.#noteStatus(first);
-      else rows = await this.#rows();
-    } while (this.#status & MORE_RESULTS);
-    await sending;
-    return rows;
+    return rowsOf(await this.execute(sql));
   }
 
-  async #rows(): Promise<Row[]> {
+  /** Resolves to the last answer that has columns. @throws MariaDBError */
+  async execute(sql: string | Uint8Array): Promise<Answer | undefined> {
+    // The server answers a statement that is too long before it has all of it, and closes the connection.
+    const sending = this.#command(COM_QUERY, sql).catch(() => undefined);
+    let table: Answer | undefined;
+    do {
+      const first = await this.#receive();
+      const answer = first[0] === OK ? this.#noteStatus(first) : (table = await this.#table());
+      if (answer.columns || !this.answer?.columns) this.answer = answer;
+    } while (this.#status & MORE_RESULTS);
+    await sending;
+    return table;
+  }
+
+  async #table(): Promise<Answer> {
     const columns = await this.#untilEnd((fields) => {
-      const [name] = Array.from({ length: 6 }, () => fields.string()).slice(4);
+      const [name, , metadata] = Array.from({ length: 7 }, () => fields.string()).slice(4);
       const [, collation, high, , , , , type = 0] = fields.take(8);
       const isBinary = collation === BINARY && high === 0 && isStringType(type);
-      return { name: textOf(name ?? ''), isBinary };
+      return {
+        name: textOf(name ?? ''),
+        type,
+        isBinary,
+        isJson: textOf(metadata ?? '').endsWith('json'),
+      };
     });
     const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-    return await this.#untilEnd((fields) =>
-      Object.fromEntries(
-        columns.map(({ name, isBinary }) => {
-          const value = fields.string();
-          return [name, value && (isBinary ? value.slice() : decoder.decode(value))];
-        }),
-      ),
+    const rows = await this.#untilEnd((fields) =>
+      columns.map(({ isBinary }) => {
+        const value = fields.string();
+        return value && (isBinary ? value.slice() : decoder.decode(value));
+      }),
     );
+    return { columns, rows };
   }
 
   async #untilEnd<T>(read: (fields: Fields) => T): Promise<T[]> {
@@ -172,13 +240,14 @@ class Client implements Session {
     }
   }
 
-  #noteStatus(ok: Uint8Array): void {
+  #noteStatus(ok: Uint8Array): Answer {
     const fields = new Fields(ok.subarray(1));
-    // The number of rows, and the last generated key.
-    fields.integer();
-    fields.integer();
+    const affectedRows = fields.integer() ?? 0;
+    const insertId =
+      fields.digits()?.reduceRight((sum, byte) => 256n * sum + BigInt(byte), 0n) ?? 0n;
     this.#status = integerOf(fields.take(2));
     this.warningCount = integerOf(fields.take(2));
+    return { affectedRows, insertId, info: textOf(fields.string() ?? '') };
   }
 
   async #send(payload: Uint8Array): Promise<void> {
@@ -201,8 +270,9 @@ class Client implements Session {
     } while (parts.at(-1)?.length === FULL_PACKET);
     const payload = binary.concatenate(parts);
     if (payload[0] !== ERROR) return payload;
-    const message = textOf(payload.subarray(3)).replace(/^#\w{5}/, '');
-    throw new MariaDBError(integerOf(payload.subarray(1, 3)), message);
+    const [, sqlState, message = ''] =
+      /^(?:#(\w{5}))?([^]*)/.exec(textOf(payload.subarray(3))) ?? [];
+    throw new MariaDBError(integerOf(payload.subarray(1, 3)), message, sqlState);
   }
 }
 
@@ -220,11 +290,18 @@ class Fields {
     return taken;
   }
 
+  /** The bytes of a length-encoded integer, the lowest first. */
+  digits(): Uint8Array | null {
+    const head = this.take(1);
+    const [first = 0] = head;
+    if (first <= NULL) return first === NULL ? null : head;
+    return this.take(first === END ? 8 : first - 0xfa);
+  }
+
   /** A length-encoded integer. */
   integer(): number | null {
-    const first = integerOf(this.take(1));
-    if (first <= NULL) return first === NULL ? null : first;
-    return integerOf(this.take(first === END ? 8 : first - 0xfa));
+    const digits = this.digits();
+    return digits && integerOf(digits);
   }
 
   /** A length-encoded string. */

@@ -59,7 +59,7 @@ export async function runScript(
             ]
           : []),
       ];
-      throw new MariaDBError(error.errno, lines.join('\n'));
+      throw new MariaDBError(error.errno, lines.join('\n'), error.sqlState);
     }
     if (options.warn === undefined || session.warningCount === 0) continue;
     for (const row of (await session.query('SHOW WARNINGS')) ?? [])

@@ -1,21 +1,19 @@
-import {
-  bytesOf,
-  JsonValue,
-  read,
-  type Files,
-  type Server,
-  type ServerClock,
-  type ServerFaults,
-  type ServerOptions,
-  type SimNode,
-  type SimOptions,
-  type Snapshot,
-  type SnapshotSource,
+import type {
+  Files,
+  Server,
+  ServerClock,
+  ServerFaults,
+  ServerOptions,
+  SimNode,
+  SimOptions,
+  Snapshot,
+  SnapshotSource,
 } from 'backtab/server';
+import { withLazyClient } from '../shared/client/lazy.ts';
+import type { MariaDBClient } from './client-types.ts';
 import { mariadb } from './launcher.ts';
-import { inSession } from './protocol.ts';
-import { runScript } from './script.ts';
 
+export type * from './client-types.ts';
 export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /**
@@ -43,30 +41,13 @@ export interface MariaDBOptions extends ServerOptions {
 }
 
 /** A running MariaDB. */
-export interface MariaDBServer extends Server {
-  /**
-   * Runs statements on a new connection, as the user of `url`, and resolves to the rows of the last one that
-   * has a result. Binary strings are bytes, and all other values are text. It stops at the first error, and
-   * rejects with that error's `errno`.
-   */
-  query(sql: string): Promise<Record<string, string | Uint8Array | null>[]>;
-}
+export interface MariaDBServer extends Server, MariaDBClient {}
 
 /** Starts MariaDB, and resolves when it accepts queries. */
 export async function start(options: MariaDBOptions = {}): Promise<MariaDBServer> {
   const server = await mariadb.start(options);
-  // A copy inherits these from its snapshot.
-  const { MYSQL_USER: user = '', MYSQL_PWD: password, MYSQL_DATABASE: database } = server.env;
-  const login = { user, password: password === '' ? undefined : password, database };
-  return {
-    ...server,
-    async query(sql) {
-      const script = bytesOf(read.string(new JsonValue(sql, ['sql'])));
-      return await inSession(await server.connect(), login, (each) =>
-        runScript(each, script, { isVerbatim: true }),
-      );
-    },
-  };
+  const methods = ['query', 'transaction', 'pool'] as const;
+  return withLazyClient<MariaDBClient>(server, methods, () => import('./client.ts'));
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */

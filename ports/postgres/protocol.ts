@@ -23,10 +23,17 @@ export class PostgresError extends Error {
 }
 
 /** The SQLSTATE of a refused password. */
-const INVALID_PASSWORD = '28P01';
+export const INVALID_PASSWORD = '28P01';
 
 /** The codes of authentication requests. */
 const [AUTHENTICATED, CLEARTEXT, SASL, SASL_CONTINUE, SASL_FINAL] = [0, 3, 10, 11, 12];
+
+/** The user's settings are meant for their own statements. */
+const OWN_SETTINGS = {
+  statement_timeout: '0',
+  default_transaction_read_only: 'off',
+  search_path: 'pg_catalog',
+};
 
 /** Quotes a name for SQL. */
 export const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
@@ -35,7 +42,7 @@ export const identifier = (name: string): string => `"${name.replaceAll('"', '""
 export const literal = (text: string): string => `E'${text.replaceAll(/['\\]/g, '$&$&')}'`;
 
 /** The mapping and the normalization of SASLprep (RFC 4013). */
-function saslPrep(password: string): string {
+export function saslPrep(password: string): string {
   return password
     .replaceAll(/[\xa0\u1680\u2000-\u200b\u202f\u205f\u3000]/g, ' ')
     .replaceAll(
@@ -73,7 +80,7 @@ export function inSession(
 ): Promise<PostgresError | undefined> {
   return converse(connection, async (postgres) => {
     try {
-      await logIn(postgres, login, prepare);
+      await logIn(postgres, login, prepare, OWN_SETTINGS);
     } catch (error) {
       if (error instanceof PostgresError) return error;
       throw error;
@@ -87,27 +94,23 @@ export function inSession(
   });
 }
 
-async function logIn(
-  postgres: Conversation,
+/** Resolves to the process ID of the backend. @throws PostgresError */
+export async function logIn(
+  postgres: Pick<Conversation, 'send' | 'receive'>,
   { user, password, database }: Login,
   prepare: typeof saslPrep,
-): Promise<void> {
-  // Protocol 3.0. The user's settings are meant for their own statements.
-  const parameters = {
-    user,
-    database,
-    client_encoding: 'UTF8',
-    statement_timeout: '0',
-    default_transaction_read_only: 'off',
-    search_path: 'pg_catalog',
-  };
+  settings: Readonly<Record<string, string>>,
+): Promise<number> {
+  const parameters = { user, database, client_encoding: 'UTF8', ...settings };
+  // Protocol 3.0.
   await postgres.send(
     messageOf('', `\0\x03\0\0${Object.entries(parameters).flat().join('\0')}\0\0`),
   );
   const first = `n=,r=${binary.toBase64(crypto.getRandomValues(new Uint8Array(18)))}`;
-  for (;;) {
+  for (let pid = 0; ;) {
     const { type, body } = await receive(postgres);
-    if (type === 'Z') return;
+    if (type === 'K') pid = new DataView(body.buffer).getUint32(0);
+    if (type === 'Z') return pid;
     const request = type === 'R' ? new DataView(body.buffer).getUint32(0) : AUTHENTICATED;
     if (request === AUTHENTICATED || request === SASL_FINAL) continue;
     if (password === undefined) throw new PostgresError(INVALID_PASSWORD, 'it asks for a password');
@@ -167,7 +170,9 @@ function messageOf(type: string, body: string): Uint8Array {
 }
 
 /** @throws PostgresError if the message is an error, after which the session cannot be used. */
-async function receive(postgres: Conversation): Promise<{ type: string; body: Uint8Array }> {
+async function receive(
+  postgres: Pick<Conversation, 'receive'>,
+): Promise<{ type: string; body: Uint8Array }> {
   const header = new DataView((await postgres.receive(5)).buffer);
   const body = await postgres.receive(header.getUint32(1) - 4);
   const type = String.fromCharCode(header.getUint8(0));

@@ -12,9 +12,12 @@ import {
   type Snapshot,
   type SnapshotSource,
 } from 'backtab/server';
+import { withLazyClient } from '../shared/client/lazy.ts';
+import type { PostgresClient } from './client-types.ts';
 import { runClient, targetOf, type ClientName } from './clients.ts';
 import { postgres } from './launcher.ts';
 
+export type * from './client-types.ts';
 export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /**
@@ -55,7 +58,7 @@ export interface ClientOptions {
  * A running PostgreSQL. Its client programs connect as `url` does. If one fails, its promise rejects with an
  * error that has its `status` and `stderr`.
  */
-export interface PostgresServer extends Server {
+export interface PostgresServer extends Server, PostgresClient {
   /** Runs psql, such as `psql(['-Atc', 'select 1'])`, and resolves to its output. It stops at an error. */
   psql(args: readonly string[], options?: ClientOptions): Promise<string>;
   /** Runs pg_dump, such as `pgDump(['--format=custom'])`, and resolves to the dump. */
@@ -86,7 +89,11 @@ export async function start(options: PostgresOptions = {}): Promise<PostgresServ
     return await runClient(name, words, targetOf(postgres, options, env), given);
   };
   return {
-    ...server,
+    ...withLazyClient<PostgresClient>(
+      server,
+      ['query', 'transaction', 'listen', 'pool'],
+      () => import('./client.ts'),
+    ),
     psql: async (args, given) => textOf(await run('psql', ['--set=ON_ERROR_STOP=1'], args, given)),
     pgDump: (args = []) => run('pg_dump', [], args),
     async pgRestore(dump, args = []) {

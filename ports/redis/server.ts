@@ -9,8 +9,11 @@ import {
   type Snapshot,
   type SnapshotSource,
 } from 'backtab/server';
+import type { RedisClient } from './client-types.ts';
 import { redisKind } from './launcher.ts';
+import { withClient } from './with-client.ts';
 
+export type * from './client-types.ts';
 export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
 /** The value of a directive. A boolean stands for `yes` or `no`, and an array for several arguments. */
@@ -24,11 +27,14 @@ export interface RedisOptions extends ServerOptions {
   readonly config?: Readonly<Record<string, RedisValue>>;
 }
 
+/** A running Redis. */
+export interface RedisServer extends Server, RedisClient {}
+
 const launcher = defineServer(redisKind('Redis'));
 
 /** Starts Redis, and resolves when it has loaded its data and answers commands. */
-export function start(options: RedisOptions = {}): Promise<Server> {
-  return launcher.start(options);
+export function start(options: RedisOptions = {}): Promise<RedisServer> {
+  return launcher.start(options).then(withClient);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */

@@ -9,17 +9,23 @@ import {
   type Snapshot,
   type SnapshotSource,
 } from 'backtab/server';
+import type { RedisClient } from '../redis/client-types.ts';
 import { redisKind } from '../redis/launcher.ts';
 import type { RedisOptions as ValkeyOptions, RedisValue as ValkeyValue } from '../redis/server.ts';
+import { withClient } from '../redis/with-client.ts';
 
+export type * from '../redis/client-types.ts';
 export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 export type { ValkeyOptions, ValkeyValue };
+
+/** A running Valkey. */
+export interface ValkeyServer extends Server, RedisClient {}
 
 const launcher = defineServer(redisKind('Valkey'));
 
 /** Starts Valkey, and resolves when it has loaded its data and answers commands. */
-export function start(options: ValkeyOptions = {}): Promise<Server> {
-  return launcher.start(options);
+export function start(options: ValkeyOptions = {}): Promise<ValkeyServer> {
+  return launcher.start(options).then(withClient);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */

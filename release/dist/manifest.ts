@@ -6,7 +6,10 @@ import manifest from '../../package.json' with { type: 'json' };
 export const { version } = manifest;
 
 /** The fields `version`, `engines` and `peerDependencies` of a package's manifest. */
-export function versionFields(kind: 'tool' | 'sdk' | 'server'): { version: string } {
+export function versionFields(kind: 'tool' | 'sdk' | 'server'): {
+  version: string;
+  peerDependencies: object;
+} {
   const { engines } = manifest;
   const fields = {
     tool: {

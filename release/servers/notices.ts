@@ -17,6 +17,7 @@ import type { Recipe } from '../../builder/ports/recipe.ts';
 import { openStore } from '../../builder/store.ts';
 import { root, toolchain } from '../dist/files.ts';
 import { ports } from '../../builder/gallery.ts';
+import { CLIENT_NOTICES } from './client.ts';
 import { checkLinkedLicenses } from './licenses.ts';
 import { SOURCE_NOTICE, sourceNotice } from './source.ts';
 
@@ -168,6 +169,10 @@ export async function stageNotices(
     .sort()
     .map((file) => section(`C library and runtime: ${file}`, readText(licenses, file)));
   const ofPorts = await Promise.all(upstreams.map(noticesOf));
+  const client = join(directory, CLIENT_NOTICES);
+  if (existsSync(client))
+    runtime.push(section('JavaScript libraries of the client', readText(client)));
+  rmSync(client, { force: true });
   writeFileSync(
     join(directory, 'THIRD-PARTY-NOTICES.txt'),
     [...ofPorts, ...(await crateNotices(upstreams)), ...runtime].join(''),

@@ -24,6 +24,7 @@ import {
 import { runVisibly } from '../dist/commands.ts';
 import { versionFields } from '../dist/manifest.ts';
 import { checkCalls } from '../dist/trapping-calls.ts';
+import { hasDrizzle, separateClient, stageDrizzle } from './client.ts';
 import { describeSource } from './notices.ts';
 
 export { root };
@@ -141,10 +142,12 @@ function stageStart(
       copy(readFileSync(path), key),
     ]),
   );
-  const source = (url: string): string =>
-    `export const assets = { program: ${url}, files: ${files}, disks: ${copies}, images: ${mounted}, resources: ${resources}, ${plain} };`;
-  const node = source(stage(program));
-  if (start.compresses !== true) return { page: node, node };
+  const source = (url: string, moduleUrl = 'undefined'): string =>
+    `export const assets = { program: ${url}, files: ${files}, disks: ${copies}, images: ${mounted}, resources: ${resources}, ${plain} };
+    export const nodeModuleUrl = ${moduleUrl};`;
+  const programUrl = stage(program);
+  const node = source(programUrl, 'import.meta.url');
+  if (start.compresses !== true) return { page: source(programUrl), node };
   // With the ending .gz, some web servers would decompress the file on its way.
   const compressed = `${basename(program, '.wasm')}.wasm.bin`;
   return { page: source(copy(gzipSync(readFileSync(program)), compressed)), node };
@@ -181,15 +184,19 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const staged = stageStart(name, start, directory);
-  const write = (file: string, contents: string, options: BuildOptions): Promise<unknown> =>
-    bundle({
+  const write = (file: string, contents: string, given: BuildOptions): Promise<unknown> => {
+    const options = {
+      ...given,
+      target: 'es2022',
+      external: ['backtab', ...(given.external ?? [])],
+    };
+    return bundle({
       entryPoints: [entryPoint],
       ...options,
       outfile: join(directory, file),
-      target: 'es2022',
-      external: ['backtab', ...(options.external ?? [])],
       plugins: [
         ...(options.plugins ?? []),
+        separateClient(directory, file, options),
         {
           name: 'assets',
           setup: (plugin) =>
@@ -197,6 +204,7 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
         },
       ],
     });
+  };
   await Promise.all([
     write('index.js', staged.page, { plugins: [serverBesideRuntime] }),
     write(FOR_BUNDLERS, staged.page, {}),
@@ -209,12 +217,20 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
   const licenses = [
     manifest.license,
     'MIT',
+    // That of ieee754, on which the `Buffer` for pages depends.
+    ...(existsSync(join(directory, 'client-index.js')) ? ['BSD-3-Clause'] : []),
     ...upstreams.flatMap(({ license }) => license.split(' AND ')),
     // AND binds more tightly than OR.
   ].map((term) => term.replace(/^[^(]* OR .*/, '($&)'));
+  const versions = versionFields('server');
   const description = {
     name: `@backtab/${name}`,
-    ...versionFields('server'),
+    ...versions,
+    ...(hasDrizzle(server) && {
+      // A range would make npm refuse projects that use another version, with another driver.
+      peerDependencies: { ...versions.peerDependencies, 'drizzle-orm': '*' },
+      peerDependenciesMeta: { 'drizzle-orm': { optional: true } },
+    }),
     description: `${title} compiled to WebAssembly, for a page or for tests in Node.js`,
     type: 'module',
     license: [...new Set(licenses)].join(' AND '),
@@ -223,6 +239,7 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
     preferUnplugged: true,
     exports: {
       '.': { types: './index.d.ts', ...entryConditions('.', FOR_BUNDLERS) },
+      ...(hasDrizzle(server) && { './drizzle': await stageDrizzle(server, directory) }),
       './package.json': './package.json',
     },
     browser: browserField('.', FOR_BUNDLERS),
@@ -240,9 +257,11 @@ export async function stageTypes(directory: string, servers: readonly Recipe[]):
   try {
     const tsc = join(root, 'node_modules/typescript/bin/tsc');
     await runVisibly(process.execPath, [tsc, '-p', import.meta.dirname, '--outDir', emitted]);
-    for (const { name } of servers) {
+    for (const server of servers) {
+      const { name } = server;
       // The declarations of the entry, and of all that they import, in one flat directory.
       const modules = new Map([[`ports/${name}/server`, 'index']]);
+      if (hasDrizzle(server)) modules.set(`ports/${name}/drizzle`, 'drizzle');
       for (const [source, module] of modules) {
         const text = readFileSync(join(emitted, `${source}.d.ts`), 'utf8').replaceAll(
           /'(\.[^']*)\.ts';/g,
@@ -254,6 +273,11 @@ export async function stageTypes(directory: string, servers: readonly Recipe[]):
           },
         );
         writeFileSync(join(directory, name, `${module}.d.ts`), text);
+        if (module.endsWith('drizzle'))
+          writeFileSync(
+            join(directory, name, `${module}.d.cts`),
+            text.replaceAll("drizzle.js'", "drizzle.cjs'"),
+          );
       }
     }
   } finally {

@@ -1,0 +1,126 @@
+/** The entry of MariaDB's client, which is a file of its own in the package. */
+import { boundariesOf } from '../shared/client/boundaries.ts';
+import { Connector } from '../shared/client/connector.ts';
+import type { Endpoint } from '../shared/client/endpoint.ts';
+import { coded } from '../shared/client/errors.ts';
+import { Lease, lender } from '../shared/client/lease.ts';
+import { Pool } from '../shared/client/pool.ts';
+import { checkQuery, SqlSession } from '../shared/client/sql-session.ts';
+import type * as Types from './client-types.ts';
+import { MariaDBConnection } from './connection.ts';
+import type { Row } from './protocol.ts';
+import type { Result } from './values.ts';
+
+/** The most scripts that run concurrently. By default, the server admits 151 connections. */
+const MAX_SCRIPTS = 100;
+
+export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
+  const connector = new Connector(endpoint);
+  const open = (): Promise<MariaDBConnection> => MariaDBConnection.open(connector, false);
+  const session = new SqlSession<Result, MariaDBConnection>(connector, open);
+  const fresh = new Pool(connector, () => MariaDBConnection.open(connector, true), {
+    max: MAX_SCRIPTS,
+  });
+  const scripts = new Set<Promise<unknown>>();
+
+  async function runScript(sql: string, options: Types.QueryOptions): Promise<Result> {
+    const connection = await fresh.acquire();
+    try {
+      return withTextRows(await connection.runScript(sql, options), connection.textRows);
+    } finally {
+      fresh.release(connection, false);
+    }
+  }
+
+  async function query(
+    sql: string,
+    params?: readonly unknown[],
+    options: Types.QueryOptions = {},
+  ): Promise<Result> {
+    checkQuery(sql, params ?? [], options);
+    // A script gives up its turn as soon as it has begun.
+    const [result] = await session.turns.take(async (): Promise<[Result | Promise<Result>]> => {
+      if (
+        params === undefined &&
+        !session.isInTransaction &&
+        boundariesOf(sql).join() !== 'begin'
+      ) {
+        const script = runScript(sql, options).finally(() => scripts.delete(script));
+        scripts.add(script);
+        return [script];
+      }
+      await Promise.allSettled(scripts);
+      const typed = await session.run(sql, params, options);
+      return [params ? typed : withTextRows(typed, session.connection?.textRows ?? [])];
+    });
+    return await result;
+  }
+
+  const { transaction } = poolOf(new Pool(connector, open));
+  return {
+    // cast: the result without `params` is an array too.
+    query: query as unknown as Types.MariaDBClient['query'],
+    async transaction(...args) {
+      await session.turns.idle;
+      await Promise.allSettled(scripts);
+      return await transaction(...args);
+    },
+    pool: (options) => Promise.resolve().then(() => poolOf(new Pool(connector, open, options))),
+  };
+}
+
+/** Programs for release 0.2 compare the result with an array, so the other members are not enumerable. */
+function withTextRows(result: Result, rows: Row[]): Result {
+  for (const [key, value] of Object.entries(result)) Object.defineProperty(rows, key, { value });
+  // cast: it has all members now.
+  return rows as unknown as Result;
+}
+
+function poolOf(pool: Pool<MariaDBConnection>): Types.Pool {
+  const take = async () => new Lease<Result>(pool, await pool.acquire());
+  const lend = lender(pool, asMysql2);
+  return {
+    query: async (...args) => await (await take()).queryOnce(...args),
+    async transaction(work, options = {}) {
+      const begin = beginningOf(options);
+      return await (await take()).transact(work, begin);
+    },
+    getConnection(callback) {
+      // cast: only Kysely knows the type.
+      const answer = callback as (error: unknown, connection?: object) => void;
+      lend().then((connection) => answer(null, connection), answer);
+    },
+    end(callback) {
+      pool.end();
+      callback?.(null);
+      return Promise.resolve();
+    },
+  };
+}
+
+function beginningOf(options: Types.TransactionOptions): string {
+  const { isolationLevel: level, accessMode, withConsistentSnapshot } = options;
+  if (![level, accessMode].every((words) => /^[a-z ]*$/i.test(words ?? '')))
+    throw new TypeError(
+      'isolationLevel and accessMode must be words of SQL, such as "serializable"',
+    );
+  const modes = [accessMode, withConsistentSnapshot && 'WITH CONSISTENT SNAPSHOT'].filter(Boolean);
+  return `${level ? `SET TRANSACTION ISOLATION LEVEL ${level}; ` : ''}START TRANSACTION ${modes.join()}`;
+}
+
+/** As much of a connection of mysql2 as Kysely's dialect uses. */
+function asMysql2(lease: Lease<Result>): object {
+  return {
+    query(sql: string, params: unknown[], callback?: (error: unknown, result?: unknown) => void) {
+      if (!callback) throw coded('ENOTSUP', 'this pool cannot stream rows; use execute()');
+      lease.query(sql, params).then(({ rows, fields, rowCount, insertId, changedRows }) => {
+        callback(
+          null,
+          fields.length > 0 ? rows : { affectedRows: rowCount, insertId, changedRows },
+        );
+      }, callback);
+    },
+    release: () => lease.release(),
+    destroy: () => lease.release(true),
+  };
+}

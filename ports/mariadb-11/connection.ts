@@ -1,0 +1,99 @@
+/** One connection of the client. */
+import { bytesOf } from 'backtab/server';
+import type { Connector } from '../shared/client/connector.ts';
+import { loginIn } from '../shared/client/endpoint.ts';
+import { outcomeUnknown } from '../shared/client/errors.ts';
+import type { SqlConnection } from '../shared/client/sql-session.ts';
+import type { Wire } from '../shared/client/wire.ts';
+import type { QueryOptions } from './client-types.ts';
+import { Client, MariaDBError, rowsOf, type Row } from './protocol.ts';
+import { runScript } from './script.ts';
+import { resultOf, withParameters, type Result } from './values.ts';
+
+/** The SQLSTATE of a login during a shutdown. */
+const RESTARTING = /^08S01$/;
+
+/** ER_SERVER_SHUTDOWN and ER_CONNECTION_KILLED, which may follow a commit. */
+const interruptions = [1053, 1927];
+
+/** ER_CHECKREAD, ER_LOCK_WAIT_TIMEOUT, ER_LOCK_TABLE_FULL and ER_LOCK_DEADLOCK can undo a whole transaction. */
+const conflicts = [1020, 1205, 1206, 1213];
+
+export class MariaDBConnection implements SqlConnection<Result> {
+  readonly wire: Wire;
+  hasRolledBack = false;
+  readonly #client: Client;
+
+  private constructor(wire: Wire) {
+    this.wire = wire;
+    this.#client = new Client(wire);
+  }
+
+  /** @param isForScript - Whether it is to be like that of the client `mariadb`, instead of a driver's. */
+  static open(connector: Connector, isForScript: boolean): Promise<MariaDBConnection> {
+    return connector.open(async (wire) => {
+      const connection = new MariaDBConnection(wire);
+      await connection.#client.logIn(loginIn(connector.endpoint.url), !isForScript);
+      // The server's settings may have turned it off.
+      if (!isForScript && connection.isInTransaction)
+        await connection.#client.execute('SET autocommit = 1');
+      return connection;
+    }, RESTARTING);
+  }
+
+  get isInTransaction(): boolean {
+    return this.#client.isInTransaction;
+  }
+
+  /** The rows of the last call, as text. */
+  get textRows(): Row[] {
+    return rowsOf(this.#client.answer) ?? [];
+  }
+
+  async run(sql: string, params: readonly unknown[], options: QueryOptions): Promise<Result> {
+    this.hasRolledBack = false;
+    const text = withParameters(sql, params, this.#client.sqlMode);
+    return await this.#request(() => this.#client.execute(text), options);
+  }
+
+  runScript(sql: string, options: QueryOptions): Promise<Result> {
+    return this.#request(
+      () => runScript(this.#client, bytesOf(sql), { isVerbatim: true }),
+      options,
+    );
+  }
+
+  rollbackResult(): Result {
+    this.#client.answer = undefined;
+    return resultOf(undefined, {});
+  }
+
+  ping(): Promise<unknown> {
+    return this.wire
+      .awaiting(this.#client.ping())
+      .catch((error: unknown) => this.wire.close(error));
+  }
+
+  close(): void {
+    void this.#client.quit();
+    this.wire.close();
+  }
+
+  async #request(send: () => Promise<unknown>, options: QueryOptions): Promise<Result> {
+    const wasInTransaction = this.isInTransaction;
+    this.#client.answer = undefined;
+    try {
+      await this.wire.awaiting(send());
+    } catch (error) {
+      if (!(error instanceof MariaDBError)) throw this.wire.isOpen ? error : outcomeUnknown(error);
+      // An error does not say whether the transaction and the connection have survived it.
+      await this.ping();
+      const { errno } = error;
+      if (interruptions.includes(errno)) throw Object.assign(outcomeUnknown(error), { errno });
+      this.hasRolledBack =
+        wasInTransaction && !this.#client.isInTransaction && conflicts.includes(errno);
+      throw error;
+    }
+    return resultOf(this.#client.answer, options);
+  }
+}

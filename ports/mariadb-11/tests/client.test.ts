@@ -1,0 +1,95 @@
+/** `query`, `transaction` and `pool`. */
+import assert from 'node:assert/strict';
+import { after, beforeEach, test } from 'node:test';
+import { runOrmsInPage } from '../../../tests/support/orms-in-page.ts';
+import { loadPackage, valuesOf } from './testing.ts';
+
+process.env['TZ'] = 'Pacific/Chatham';
+const { start, project } = await loadPackage();
+const server = await start({ user: 'a@é', password: ':/😀', database: 'a b?' });
+after(() => server.stop());
+beforeEach(() => server.query('CREATE OR REPLACE TABLE t (n int PRIMARY KEY)'));
+
+const ROLLED_BACK = { code: 'ERR_ROLLED_BACK' };
+const INSERT = 'INSERT INTO t VALUES (?)';
+
+test('values come back as they were sent, in each SQL mode', async () => {
+  const row = {
+    id: 2n ** 63n + 1n,
+    a: '\ufeff😀\\\'"?\0\r\n',
+    b: Uint8Array.of(0, 39, 255),
+    c: { a: ["'\\"] },
+    d: new Date('2024-01-02T03:04:05.678Z'),
+    e: '12345678901234567890.10',
+    f: 0.1,
+    g: null,
+  };
+  for (const mode of ['NO_BACKSLASH_ESCAPES,ANSI_QUOTES', 'STRICT_ALL_TABLES']) {
+    void server.query('SET sql_mode = ?', [mode]);
+    void server.query(
+      'CREATE OR REPLACE TABLE v (id serial, a text, b blob, c json, d datetime(6), e decimal(30, 2), f double, g int)',
+    );
+    const { insertId } = await server.query('INSERT INTO v /* ? */ VALUES (?)', [
+      Object.values(row),
+    ]);
+    assert.equal(insertId, row.id);
+    assert.deepEqual(
+      (await server.query("SELECT * FROM v WHERE '?' <> ? AND c = ?", ['', row.c])).rows,
+      [row],
+    );
+  }
+  const script = await server.query("SELECT 1 AS n, DATE '0000-00-00' AS d; DO 1");
+  assert.deepEqual(
+    [script, script.rows],
+    [[{ n: '1', d: '0000-00-00' }], [{ n: 1, d: '0000-00-00' }]],
+  );
+  const { rowCount, changedRows } = await server.query('UPDATE v SET f = f');
+  assert.deepEqual([rowCount, changedRows], [1, 0]);
+  for (const params of [[1, 2], [NaN], [new Map()]])
+    await assert.rejects(server.query('SELECT ?', params), TypeError);
+  await assert.rejects(server.query('SELECT * FROM nothing'), { code: '42S02', errno: 1146 });
+});
+
+test('BEGIN holds for later queries, and a lost transaction does not go on', async () => {
+  await Promise.all(
+    ['BEGIN', 'INSERT INTO t VALUES (1)', 'ROLLBACK', 'BEGIN'].map((sql) => server.query(sql)),
+  );
+  await assert.rejects(server.query('KILL CONNECTION_ID()'), { code: 'ERR_OUTCOME_UNKNOWN' });
+  await assert.rejects(server.query('INSERT INTO t VALUES (2)'), ROLLED_BACK);
+  await assert.rejects(server.query('COMMIT'), ROLLED_BACK);
+  await server.transaction((tx) => tx.query(INSERT, [3]));
+  await server.faults.crash();
+  await server.transaction((tx) => tx.query(INSERT, [4]));
+  assert.equal(await valuesOf(server, 'SELECT * FROM t'), '3 4');
+});
+
+test('the victim of a deadlock commits nothing, even if it ignores the error', async () => {
+  const locked = [0, 1].map(() => Promise.withResolvers<unknown>());
+  const outcomes = await Promise.allSettled(
+    locked.map(({ resolve }, own) =>
+      server.transaction(async (tx) => {
+        resolve(await tx.query(INSERT, [own]));
+        await locked[1 - own]?.promise;
+        await Promise.allSettled([1 - own, 10 + own].map((n) => tx.query(INSERT, [n])));
+      }),
+    ),
+  );
+  assert.deepEqual(outcomes.map(({ status }) => status).sort(), ['fulfilled', 'rejected']);
+  assert.match(await valuesOf(server, 'SELECT * FROM t'), /^0 1 1[01]$/);
+});
+
+test('Drizzle and Kysely have types that check, and transactions in a minified page', async (t) => {
+  assert.deepEqual(await runOrmsInPage(t, project, 'mariadb-11'), {
+    ids: [{ id: 1 }],
+    note: {
+      id: 1,
+      at: '2024-01-02T03:04:05.000Z',
+      done: true,
+      data: [1],
+      raw: 'é',
+      big: '9007199254740993',
+    },
+    inside: [2, 1],
+    kysely: ['2', 0, 2],
+  });
+});

@@ -1,0 +1,88 @@
+/** Converts between JavaScript's values and MariaDB's text, with the escaping library of the driver mysql2. */
+import { escape, format, type SqlMode, type SqlValue } from 'sql-escaper';
+import { shaped } from '../shared/client/sql-session.ts';
+import { bufferOf, integerOf, isDate, isoOf, textOfObject } from '../shared/client/values.ts';
+import type { QueryOptions, QueryResult } from './client-types.ts';
+import type { Answer, Column } from './protocol.ts';
+
+/** Its rows fit the type that the caller states. */
+export type Result = QueryResult<never>;
+
+/** The protocol's numbers of types. */
+const [integers, floats, dates] = [
+  [1, 2, 3, 8, 9, 13],
+  [4, 5],
+  [7, 10, 12],
+];
+
+/** Replaces each `?` by its value. @throws TypeError */
+export function withParameters(sql: string, params: readonly unknown[], mode: SqlMode): string {
+  if (params.length === 0) return sql;
+  const unused = new Set(params.keys());
+  const values = Array.from(params, (value, index) => ({
+    toSqlString() {
+      unused.delete(index);
+      return escape(parameterOf(value), true, 'Z', mode);
+    },
+  }));
+  const text = format(sql, values, true, 'Z', mode);
+  if (unused.size > 0)
+    throw new TypeError('there are more parameters than placeholders; write one ? for each');
+  return text;
+}
+
+function parameterOf(value: unknown): SqlValue {
+  if (value === null || value === undefined) return null;
+  if (typeof value === 'string' || typeof value === 'bigint' || typeof value === 'boolean')
+    return value;
+  if (typeof value === 'number') {
+    if (!Number.isFinite(value))
+      throw new TypeError(`a parameter is ${value}, which MariaDB cannot store`);
+    return value;
+  }
+  if (Array.isArray(value)) return Array.from(value, parameterOf);
+  if (isDate(value)) return isoOf(value).slice(0, -1).replace('T', ' ');
+  // The library would turn an object's members into SQL.
+  return bufferOf(value) ?? textOfObject(value);
+}
+
+export function resultOf(answer: Answer | undefined, options: QueryOptions): Result {
+  const { columns, rows = [], affectedRows = 0, insertId = 0n, info = '' } = answer ?? {};
+  const fields = (columns ?? []).map(({ name, type }) => ({ name, type }));
+  const parsers = (columns ?? []).map((column) => parserOf(column, options));
+  const values = rows.map((row) =>
+    row.map((value, index) => (typeof value === 'string' ? parsers[index]?.(value) : value)),
+  );
+  const [, matched = affectedRows, changed = 0] = /matched: (\d+) +Changed: (\d+)/.exec(info) ?? [];
+  return {
+    // cast: the caller states their type.
+    rows: shaped(values, fields, options) as never[],
+    rowCount: columns ? rows.length : Number(matched),
+    changedRows: Number(changed),
+    insertId: integerOf(String(insertId)),
+    fields,
+  };
+}
+
+function parserOf({ type, isJson }: Column, options: QueryOptions): (text: string) => unknown {
+  if (integers.includes(type)) return integerOf;
+  if (floats.includes(type)) return Number;
+  if (dates.includes(type) && options.dates !== 'text') return parseDate;
+  return isJson ? parseJson : String;
+}
+
+function parseDate(text: string): Date | string {
+  const [day = '', time = '00:00:00'] = text.split(' ');
+  const date = new Date(`${day}T${time}Z`);
+  // With ALLOW_INVALID_DATES, February has a 31st.
+  return date.getUTCDate() === Number(day.slice(-2)) ? date : text;
+}
+
+/** The check of a JSON column can be turned off. */
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,94 @@
+/** Converts between JavaScript's values and PostgreSQL's text format. */
+import { parse as parseArray } from 'postgres-array';
+import postgresDate from 'postgres-date';
+import type { RowOptions } from '../shared/client/types.ts';
+import {
+  bufferOf,
+  integerOf,
+  isDate,
+  isoOf,
+  jsonOf,
+  textOfObject,
+} from '../shared/client/values.ts';
+
+type Parser = (text: string) => unknown;
+
+// cast: its declaration claims a member `default`.
+const parseDate = postgresDate as unknown as (text: string) => unknown;
+
+/** The OIDs of types. */
+const [BOOL, BYTEA, INT8, INT2, INT4, TEXT, OID, JSON_TEXT] = [16, 17, 20, 21, 23, 25, 26, 114];
+const [FLOAT4, FLOAT8, VARCHAR, JSONB] = [700, 701, 1043, 3802];
+const [DATE, TIMESTAMP, TIMESTAMPTZ] = [1082, 1114, 1184];
+
+const parsers = new Map<number, Parser>([
+  [BOOL, (text) => text === 't'],
+  [BYTEA, parseBytes],
+  [INT8, integerOf],
+  ...[INT2, INT4, OID, FLOAT4, FLOAT8].map((type) => [type, Number] as const),
+  ...[TEXT, VARCHAR].map((type) => [type, String] as const),
+  ...[JSON_TEXT, JSONB].map((type): [number, Parser] => [type, JSON.parse]),
+]);
+
+/** What makes each kind of date a time in UTC. */
+const dateEndings = new Map([
+  [DATE, ' 00:00:00+00'],
+  [TIMESTAMP, '+00'],
+  [TIMESTAMPTZ, ''],
+]);
+
+/** Whether only the catalog can tell if a value is an array. */
+export function mayBeArray(type: number, text: unknown): boolean {
+  return !parsers.has(type) && typeof text === 'string' && /^(\{|\[-?\d+:)/.test(text);
+}
+
+/** @param element - The type of its elements, if it is an array. */
+export function parserOf(type: number, element: number | undefined, options: RowOptions): Parser {
+  if (element !== undefined) {
+    const parse = parserOf(element, undefined, options);
+    return (text) => parseArray(text, parse);
+  }
+  const ending = dateEndings.get(type);
+  if (ending === undefined || options.dates === 'text') return parsers.get(type) ?? String;
+  return (text) => {
+    const date = /^\d{4,}-/.test(text) && parseDate(text.replace(/( BC)?$/, `${ending}$1`));
+    return isDate(date) && !Number.isNaN(date.getTime()) ? date : text;
+  };
+}
+
+function parseBytes(text: string): Uint8Array {
+  if (text.startsWith('\\x')) return new Uint8Array(Buffer.from(text.slice(2), 'hex'));
+  // The form of `bytea_output = escape`.
+  const plain = text.replaceAll(/\\(\\|\d{3})/g, (_, code: string) =>
+    code === '\\' ? code : String.fromCharCode(parseInt(code, 8)),
+  );
+  return new Uint8Array(Buffer.from(plain, 'latin1'));
+}
+
+/** Whether a parameter's text depends on its type: `{1,2}` for an array, and `[1,2]` for JSON or a vector. */
+export function isList(value: unknown): value is Iterable<unknown> {
+  return Array.isArray(value) || (ArrayBuffer.isView(value) && bufferOf(value) === undefined);
+}
+
+/** @throws TypeError */
+export function parameterOf(value: unknown, hasArrayType: boolean): string | Buffer | null {
+  if (value === null || value === undefined) return null;
+  if (isList(value)) return hasArrayType ? elementOf(value) : jsonOf([...value]);
+  return bufferOf(value) ?? textOf(value);
+}
+
+function elementOf(value: unknown): string {
+  if (value === null || value === undefined) return 'NULL';
+  if (isList(value)) return `{${Array.from(value, elementOf).join()}}`;
+  const bytes = bufferOf(value);
+  const text = bytes ? `\\x${bytes.toString('hex')}` : textOf(value);
+  return `"${text.replaceAll(/["\\]/g, '\\$&')}"`;
+}
+
+function textOf(value: unknown): string {
+  if (['string', 'number', 'bigint', 'boolean'].includes(typeof value)) return String(value);
+  if (!isDate(value)) return textOfObject(value);
+  const year = value.getUTCFullYear();
+  const digits = String(year < 1 ? 1 - year : year).padStart(4, '0');
+  return isoOf(value).replace(/^.\d+/, digits) + (year < 1 ? ' BC' : '');
+}

@@ -1,0 +1,74 @@
+import { sleep } from 'backtab/server';
+import type { Endpoint } from './endpoint.ts';
+import { coded, codeOf } from './errors.ts';
+import { Wire } from './wire.ts';
+
+/** How often a login is tried while the server restarts or recovers, which takes about 30 seconds. */
+const MAX_ATTEMPTS = 200;
+
+/** A connection that has logged in. */
+export interface Connection {
+  readonly wire: Wire;
+  /** Makes a round trip without an effect. */
+  ping(): Promise<unknown>;
+  close(): void;
+}
+
+/** Opens the connections to one server, and closes them when it ends. */
+export class Connector {
+  readonly endpoint: Endpoint;
+  hasEnded = false;
+  readonly #wires = new Set<Wire>();
+
+  constructor(endpoint: Endpoint) {
+    this.endpoint = endpoint;
+    void endpoint.exited.then(() => {
+      this.hasEnded = true;
+      for (const wire of this.#wires) wire.close();
+    });
+  }
+
+  /**
+   * Tries again if the connection is lost before `logIn` has finished, since no request was sent yet.
+   *
+   * @param transient - Matches the codes of other errors after which it tries again.
+   */
+  async open<T>(logIn: (wire: Wire) => Promise<T>, transient: RegExp): Promise<T> {
+    for (let attempt = 1; ; attempt++) {
+      let wire: Wire | undefined;
+      try {
+        wire = this.#track(new Wire(await this.endpoint.connect()));
+        if (this.hasEnded) wire.close();
+        return await wire.awaiting(logIn(wire));
+      } catch (error) {
+        const isLost = wire ? !wire.isOpen && error === (await wire.closed) : isUnreachable(error);
+        wire?.close();
+        if (wire && this.hasEnded) throw coded('ERR_SERVER_ENDED', 'the server has ended');
+        const isTransient = isLost || transient.test(codeOf(error));
+        if (!isTransient || attempt === MAX_ATTEMPTS) throw error;
+        await sleep(Math.min(5 * attempt, 150));
+      }
+    }
+  }
+
+  /**
+   * Resolves to whether a request should be sent on a connection. One that is sent to a tab that has just
+   * closed would have an unknown outcome, whereas it can wait for the takeover if a ping finds that out first.
+   */
+  async isAlive(connection: Connection): Promise<boolean> {
+    const { wire } = connection;
+    if (wire.isOpen && wire.heardAtMs <= (this.endpoint.doubtfulAtMs?.() ?? -1))
+      await connection.ping().catch(() => undefined);
+    return wire.isOpen;
+  }
+
+  #track(wire: Wire): Wire {
+    this.#wires.add(wire);
+    void wire.closed.then(() => this.#wires.delete(wire));
+    return wire;
+  }
+}
+
+function isUnreachable(error: unknown): boolean {
+  return /^E(CONN|HOSTUNREACH)/.test(codeOf(error));
+}

@@ -1,0 +1,24 @@
+/** The public types that the clients share. */
+
+/** The options of a pool of connections. */
+export interface PoolOptions {
+  /** The most connections that it opens. Further requests wait. The default is 10. */
+  readonly max?: number;
+}
+
+/** The options of a subscription to a channel. */
+export interface ListenOptions {
+  /**
+   * Called when the subscription is active again after a restore, a crash or a takeover. Messages may have
+   * been missed, so read the data again.
+   */
+  readonly onReconnect?: () => void;
+}
+
+/** How rows are returned. */
+export interface RowOptions {
+  /** With `array`, each row is an array in the order of `fields`, which keeps columns of the same name. */
+  readonly rowMode?: 'object' | 'array';
+  /** With `text`, dates and timestamps are the server's text, which keeps their microseconds. */
+  readonly dates?: 'date' | 'text';
+}

@@ -1,0 +1,43 @@
+/** What the clients' conversions of values share. */
+
+/** The name of a built-in class. `instanceof` fails for the values of a test's realm. */
+export const classOf = (value: unknown): string =>
+  Object.prototype.toString.call(value).slice(8, -1);
+
+export const isDate = (value: unknown): value is Date => classOf(value) === 'Date';
+
+/** The bytes of a `Uint8Array`, a `DataView` or an `ArrayBuffer`, without a copy. */
+export function bufferOf(value: unknown): Buffer | undefined {
+  // cast: its class.
+  if (classOf(value) === 'ArrayBuffer') return Buffer.from(value as ArrayBuffer);
+  if (!ArrayBuffer.isView(value) || !/^(Uint8|DataView)/.test(classOf(value))) return undefined;
+  return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+}
+
+/** A number if that is exact, and otherwise a bigint. */
+export function integerOf(text: string): number | bigint {
+  const number = Number(text);
+  return Number.isSafeInteger(number) ? number : BigInt(text);
+}
+
+/** @throws TypeError for what would lose its contents, such as a `Map` or a promise. */
+export function jsonOf(value: unknown): string {
+  const kind = classOf(value);
+  if (kind === 'Object' || kind === 'Array' || 'toJSON' in Object(value))
+    return JSON.stringify(value);
+  throw new TypeError(
+    `a parameter cannot be of the type ${kind}; convert it to text, bytes or a plain object`,
+  );
+}
+
+/** The text of an object. One that JSON has as a string, such as a `URL` or a decimal, gets no quotes. */
+export function textOfObject(value: unknown): string {
+  const json = jsonOf(value);
+  return json.startsWith('"') ? String(JSON.parse(json)) : json;
+}
+
+/** @throws TypeError if the date is invalid. */
+export function isoOf(date: Date): string {
+  if (Number.isNaN(date.getTime())) throw new TypeError('a parameter is an invalid Date');
+  return date.toISOString();
+}

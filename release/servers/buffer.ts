@@ -1,0 +1,2 @@
+/** Gives the clients' libraries a `Buffer` in pages, without making it a global. */
+export { Buffer } from 'buffer';
