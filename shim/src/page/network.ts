@@ -10,6 +10,7 @@ import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts'
 import { platform } from './platform.ts';
 import { askForProcesses } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
+import { importFailure } from '../hosting.ts';
 import { natsModule } from './nats-module.ts';
 import { openSite, type SiteOptions } from './site.ts';
 import { joiningSockets, type JoiningSockets } from './sockets.ts';
@@ -36,6 +37,8 @@ export interface Network extends JoiningSockets {
    * @param input - An `http:` URL whose host is a node's name or address, or a `Request` with one.
    * @param init - The method, headers, body, signal and redirect mode.
    * @throws TypeError if there is no response. If the connection failed, `cause` is a `NetError`.
+   *   If it was lost after the request was sent, `code` is `ERR_OUTCOME_UNKNOWN`. A request for a shared node waits
+   *   for up to a minute while that node has no listener.
    */
   fetch(input: string | URL | Request, init?: RequestInit): Promise<Response>;
   /** Lists every node with its listeners, connections and counters. */
@@ -115,7 +118,13 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
     },
     async fetch(input, init) {
       // The HTTP parser is larger than all that most pages need.
-      const { createFetch } = await import('../net/http/fetch.ts');
+      const { createFetch } = await import('../net/http/fetch.ts').catch(async (cause: unknown) => {
+        throw await importFailure(
+          'the HTTP client',
+          "serve the package's fetch.js next to its index.js",
+          cause,
+        );
+      });
       return (fetch ??= createFetch(platform.host, connect))(input, init);
     },
     inspect: () =>
