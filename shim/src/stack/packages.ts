@@ -1,5 +1,6 @@
 /** Finds server packages, and says what a stack uses of them. */
 import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../index.ts';
+import { scriptProblem, urlInError } from '../hosting.ts';
 import { codeOf, messageOf } from '../thrown.ts';
 import { specifierOf } from '../common/package-name.ts';
 import { hasFileSystem } from './sources.ts';
@@ -55,9 +56,10 @@ export interface FoundPackage {
 export async function importServer(name: string, beside?: string): Promise<FoundPackage> {
   const specifier = specifierOf(name);
   if (!hasFileSystem()) {
-    const module = await load(specifier).catch((cause: unknown) => {
+    const module = await load(specifier).catch(async (cause: unknown) => {
+      const problem = (await scriptProblem(urlInError(cause))) ?? messageOf(cause);
       const remedy = `import it in your page, and pass it in the option "servers" as "${name}"`;
-      throw new Error(`${specifier} cannot be imported; ${remedy}`, { cause });
+      throw new Error(`${specifier} cannot be imported; ${remedy} (${problem})`, { cause });
     });
     return { module: asPackage(module, specifier) };
   }
@@ -84,6 +86,16 @@ export async function importServer(name: string, beside?: string): Promise<Found
   throw new Error(
     `the package ${specifier} is not installed in ${paths.dirname(first)}; check the name, or add the package to your project`,
   );
+}
+
+/** Returns the module of a package that a plan names. @internal */
+export function packageOf(
+  packages: ReadonlyMap<string, FoundPackage>,
+  name: string,
+): ServerPackage {
+  const { module } = packages.get(name) ?? {};
+  if (module === undefined) throw new Error(`the package ${name} is missing`);
+  return module;
 }
 
 /** Imports what only the page or the process can resolve. */

@@ -44,3 +44,12 @@ export function incomplete(kind: 'request' | 'response'): HttpError {
 export function stalled(): HttpError {
   return new HttpError('read-timeout', 'its body did not continue in time');
 }
+
+/** Whether an error says that the connection has ended. */
+export function isLoss(error: unknown): boolean {
+  // Not instanceof NetError: fetch.js would have its own copy of that class.
+  return (
+    asError(error).name === 'NetworkError' ||
+    (error instanceof HttpError && error.failure === 'incomplete')
+  );
+}
