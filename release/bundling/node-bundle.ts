@@ -56,7 +56,11 @@ const developmentEntryOf = (page: string): string => page.replace(/\.js$/, '-dev
 export function writeDevelopmentEntry(directory: string, page: string): void {
   writeFileSync(
     join(directory, developmentEntryOf(page)),
-    `// This file's ending keeps Vite from pre-bundling the package.\nexport * from './${page}';\n`,
+    `// This file's ending keeps Vite from pre-bundling the package.
+export * from './${page}';
+// Outside its project, Vite serves only the files that a module may import.
+if (false) import.meta.glob(['./*', '!./*.{cjs,json,map,ts}'], { query: '?url', exhaustive: true });
+`,
   );
 }
 

@@ -72,10 +72,9 @@ async function titleOf(url: string): Promise<string> {
 copyPackages('npm/node_modules');
 const app = writeApp('npm', STACK);
 
-// As in a workspace of pnpm, the packages are outside the app, which cannot resolve the peer dependency.
+// As with pnpm, the packages are outside the folders that Vite serves, and the app cannot resolve the peer dependency.
 const STORE = 'pnpm/node_modules/.pnpm/@backtab+redis@0_backtab@0/node_modules';
 copyPackages(STORE);
-writeFileSync(at('pnpm/pnpm-workspace.yaml'), 'packages: [app]');
 symlinkSync(at(`${STORE}/@backtab/redis`), at('pnpm/app/node_modules/@backtab/redis'));
 const member = writeApp('pnpm/app', SERVER);
 
@@ -91,14 +90,15 @@ for (const version of [7, 8]) {
   });
 }
 
-test('a library that Vite 7 pre-bundles gets an error with the setting that helps', async (t) => {
+test('a pre-bundled library works in Vite 8, and in Vite 7 with the setting that its error names', async (t) => {
   writeFileSync(at('npm/node_modules/library/package.json'), '{"name":"library","type":"module"}');
   writeFileSync(at('npm/node_modules/library/index.js'), "export * from '@backtab/redis';");
   const user = writeApp('npm/user', SERVER.replace('@backtab/redis', 'library'));
-  const load = async () => titleOf(await serveWithVite(t, at('node_modules/vite-7'), user));
+  const load = async (version = 7) =>
+    titleOf(await serveWithVite(t, at(`node_modules/vite-${version}`), user, '--force'));
+  assert.equal(await load(8), 'ready');
   assert.match(await load(), /optimizeDeps\.exclude/);
-  const config =
-    "export default { optimizeDeps: { exclude: ['library'] }, server: { fs: { allow: ['..'] } } }";
+  const config = "export default { optimizeDeps: { exclude: ['library'] } }";
   writeFileSync(join(user, 'vite.config.js'), config);
   assert.equal(await load(), 'ready');
 });
