@@ -5,7 +5,7 @@ import { fetchUrl, nameOfUrl, reasonOf } from './urls.ts';
 export const HTML_INSTEAD =
   'the server answered with an HTML page, so the file is probably missing';
 
-/** How many bytes {@link isHtmlInstead} looks at. */
+/** How many bytes {@link isHtml} looks at. */
 export const SNIFFED_SIZE = 4096;
 
 /** How long the search for the cause of a failure may delay its report, in ms. */
@@ -16,6 +16,11 @@ const HTML =
 const NAME_OF_PAGE = /(\/|\.[sx]?html?)$/i;
 const NAME_OF_NO_PAGE = /\.(wasm|bin|snapshot|img|tar|t?gz|zst|whl|sql|json|m?js)$/i;
 
+/** Whether bytes begin as a page does. */
+export function isHtml(start: Uint8Array): boolean {
+  return HTML.test(new TextDecoder().decode(start.slice(0, SNIFFED_SIZE)));
+}
+
 /**
  * Whether a response is a page although another file was asked for. Neither the type nor the contents prove that
  * alone: some hosts call every file HTML, and an application's templates look like it.
@@ -25,7 +30,7 @@ export function isHtmlInstead(url: string, { headers }: Response, start: Uint8Ar
   if (!protocol.startsWith('http') || NAME_OF_PAGE.test(pathname)) return false;
   const isSuspect =
     /html/i.test(headers.get('content-type') ?? '') || NAME_OF_NO_PAGE.test(pathname);
-  return isSuspect && HTML.test(new TextDecoder().decode(start.subarray(0, SNIFFED_SIZE)));
+  return isSuspect && isHtml(start);
 }
 
 /** The origin of an absolute web URL, if this is a browser and the page has another. */

@@ -2,6 +2,7 @@
 import { chunksOf } from '../disk/archive/source.ts';
 import { xxh32 } from '../disk/commit/checksum.ts';
 import { FrozenRecords, share, sizeOf, type FrozenDisk } from '../disk/frozen/format.ts';
+import { isHtml } from '../hosting.ts';
 import { dictionary, JsonValue, object, string } from '../json.ts';
 import { readAll, stepsOf } from './streams.ts';
 import { bytesOf, fromBase64, textOf, toBase64 } from './text.ts';
@@ -75,7 +76,10 @@ export async function encodeSnapshot(contents: SnapshotContents): Promise<Uint8A
  */
 export async function decodeSnapshot(file: Uint8Array, name: string): Promise<SnapshotContents> {
   if (textOf(file.subarray(0, MAGIC.length)) !== MAGIC) {
-    throw problem('EINVAL', `${name} is not a snapshot; make one with snapshot.save()`);
+    const rest = isHtml(file)
+      ? ' but an HTML page; check the URL that it came from'
+      : '; make one with snapshot.save()';
+    throw problem('EINVAL', `${name} is not a snapshot${rest}`);
   }
   const view = new DataView(file.buffer, file.byteOffset, file.length);
   const version = file.length < HEADER_SIZE ? VERSION : view.getUint32(8, true);

@@ -12,6 +12,7 @@ import { Shims } from '../abi/shims.ts';
 import { withExportedStart } from '../abi/start-function.ts';
 import { interfaceNames } from '../generated/lowers.ts';
 import type { Host } from '../host/host.ts';
+import { isHtml } from '../hosting.ts';
 import { explainImports, isPreview1 } from './imports.ts';
 import { loadLayer } from './layers.ts';
 import { embeddedProgram, PROCESS_INTERFACE, type CompiledModule } from './processes/image.ts';
@@ -247,11 +248,12 @@ function failClearly<T>(attempt: () => T): T {
 
 function outlineOf(binary: Uint8Array<ArrayBuffer>): ModuleOutline | ComponentOutline {
   const outline = failClearly(() => readOutline(binary));
-  if (outline === undefined)
-    throw new ProgramError(
-      'the program is not a WebAssembly binary; check the path, or compile it with backtab cc or c++',
-    );
-  return outline;
+  if (outline !== undefined) return outline;
+  throw new ProgramError(
+    isHtml(binary)
+      ? 'the program is not a WebAssembly binary but an HTML page; check the URL that it came from'
+      : 'the program is not a WebAssembly binary; check the path, or compile it with backtab cc or c++',
+  );
 }
 
 function examineModule({ imports, exports }: ModuleOutline): ProgramShape {

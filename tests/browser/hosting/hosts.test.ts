@@ -169,6 +169,12 @@ for (const [file, expression] of Object.entries(uses)) {
   });
 }
 
+test('an HTML page that the caller has downloaded is reported', longOnly, async () => {
+  const bytes = `await (await fetch('/none')).bytes()`;
+  for (const expression of [`run({ program: ${bytes} })`, `start({ from: ${bytes} })`])
+    assert.match(await inPage(expression), /but an HTML page/);
+});
+
 test('an HTML page in place of the service worker is reported', longOnly, async () => {
   site.missing = /service-worker/;
   assert.match(
