@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { choosePort } from '../../../cli/src/browser/host/profile.ts';
+import { linkOrms } from '../../support/orms-in-page.ts';
 import { firstAnswer } from '../../support/ports.ts';
 import { backtabCommand } from '../../../release/installed.ts';
 import { ServerProject } from '../../../release/servers/packed.ts';
@@ -18,6 +19,7 @@ const cwd = project.directory;
 // The examples' disks must not be among the user's.
 process.env['XDG_DATA_HOME'] = cwd;
 for (const name of packagePages[page] ?? []) await project.install(name);
+linkOrms(cwd);
 after(() => project[Symbol.dispose]());
 
 /** Resolves to what a module prints. */
@@ -72,6 +74,12 @@ const checks: Record<string, (text: string) => Promise<void>> = {
     const query = `console.log(await target.psql(['-Atc', 'SELECT name, version() FROM users']));`;
     assert.match(await printed(text, query), /^Ada\|PostgreSQL 18\./);
   },
+  async 'queries.ts'(text) {
+    const more = `await db.execute("NOTIFY news, 'heard'");
+      await server.listen('after', () => {});
+      console.log(rows[0].body, (await kysely.selectFrom('notes').selectAll().execute()).length);`;
+    assert.equal(await printed(text, more), 'heard\nhi 1\n');
+  },
   async 'shop.ts'(text) {
     assert.match(await printed(text), /^mysql:\S+\/shop\n[^]*'Ada'/);
   },
@@ -100,6 +108,8 @@ test(`the types in ${page} are those of the packages`, async () => {
     strict: true,
     noEmit: true,
     types: [],
+    // Drizzle's declarations import all of its optional drivers.
+    skipLibCheck: blocks.some(({ text }) => text.includes('/drizzle')),
   };
   write(cwd, 'tsconfig.json', JSON.stringify({ compilerOptions, files }));
   await runOk(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', cwd]);
