@@ -9,20 +9,26 @@ import { writeNotices } from '../bundling/notices.mjs';
 /** The licenses of the libraries in the client, until they become part of the package's notices. */
 export const CLIENT_NOTICES = 'client-notices.txt';
 
-/** Makes `import('./client.ts')` in the build `file` load `client-${file}`, which it builds with the same options. */
+/** Makes `import('./client.ts')` in the build `file` load another file, which it builds with the same options. */
 export function separateClient(directory: string, file: string, options: BuildOptions): Plugin {
-  const isForPages = options.inject === undefined;
+  const isForPages = !file.startsWith('node.');
+  const name = isForPages ? 'client.js' : `client-${file}`;
   const build = async (entry: string): Promise<void> => {
+    // All builds for pages have the same client.
+    if (isForPages && file !== 'index.js') return;
     const result = await bundle({
       ...options,
       entryPoints: [entry],
-      outfile: join(directory, `client-${file}`),
-      ...(isForPages
-        ? { minify: true, inject: [join(import.meta.dirname, 'buffer.ts')] }
-        : { alias: { buffer: 'node:buffer' } }),
+      outfile: join(directory, name),
+      plugins: [],
+      alias: {
+        'backtab/server': join(import.meta.dirname, 'client-runtime.ts'),
+        ...(!isForPages && { buffer: 'node:buffer' }),
+      },
+      ...(isForPages && { minify: true, inject: [join(import.meta.dirname, 'buffer.ts')] }),
     });
-    // The builds for pages have all libraries.
-    if (file !== 'index.js') return;
+    // That one has all libraries.
+    if (!isForPages) return;
     const notices = join(directory, CLIENT_NOTICES);
     writeNotices([result], notices);
     // Its package has no license file.
@@ -41,7 +47,7 @@ export function separateClient(directory: string, file: string, options: BuildOp
       plugin.onResolve({ filter: /\/client\.ts$/ }, async ({ kind, path, resolveDir }) => {
         if (kind !== 'dynamic-import') return undefined;
         await build(resolve(resolveDir, path));
-        return { path: `./client-${file}`, external: true };
+        return { path: `./${name}`, external: true };
       }),
   };
 }

@@ -215,7 +215,7 @@ export async function stageCode(server: Recipe, directory: string): Promise<Reci
     manifest.license,
     'MIT',
     // That of ieee754, on which the `Buffer` for pages depends.
-    ...(existsSync(join(directory, 'client-index.js')) ? ['BSD-3-Clause'] : []),
+    ...(existsSync(join(directory, 'client.js')) ? ['BSD-3-Clause'] : []),
     ...upstreams.flatMap(({ license }) => license.split(' AND ')),
     // AND binds more tightly than OR.
   ].map((term) => term.replace(/^[^(]* OR .*/, '($&)'));

@@ -7,6 +7,12 @@ import type { ServerProject } from '../../release/servers/packed.ts';
 import { pageOf } from './package-in-page.ts';
 import { root, runOk } from './sdk.ts';
 
+/** Gives a project the checkout's Drizzle and Kysely. */
+export function linkOrms(directory: string): void {
+  for (const library of ['node_modules/drizzle-orm', 'node_modules/kysely'])
+    symlinkSync(join(root, library), join(directory, library));
+}
+
 /** Checks its types, also as CommonJS, and resolves to what its `run` returns in a page, with bigints as text. */
 export async function runOrmsInPage(
   t: TestContext,
@@ -14,8 +20,7 @@ export async function runOrmsInPage(
   name: string,
 ): Promise<unknown> {
   const cwd = project.directory;
-  for (const library of ['node_modules/drizzle-orm', 'node_modules/kysely'])
-    symlinkSync(join(root, library), join(cwd, library));
+  linkOrms(cwd);
   const source = readFileSync(join(root, 'ports', name, 'tests/orms.ts'), 'utf8')
     .replace('../server.ts', `@backtab/${name}`)
     .replace('../drizzle.ts', `@backtab/${name}/drizzle`);

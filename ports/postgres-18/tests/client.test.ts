@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, beforeEach, test } from 'node:test';
 import { ServerProject } from '../../../release/servers/packed.ts';
 import { shellIn } from '../../../tests/packages/databases/shell.ts';
+import { assumption } from '../../../tests/support/assumption.ts';
 import { runOrmsInPage } from '../../../tests/support/orms-in-page.ts';
 import type * as Postgres from '../server.ts';
 
@@ -22,7 +23,11 @@ const INSERT = 'INSERT INTO t VALUES ($1)';
 const valuesOf = async (sql: string, ...params: unknown[]): Promise<unknown[]> =>
   (await query<unknown[]>(sql, params, { rowMode: 'array' })).rows.flat();
 
-test('values come back through pg-protocol as they were sent', async () => {
+const exact = assumption(
+  "pg-protocol's parser works alone, so that values come back as they were sent",
+  'ports/postgres/connection.ts',
+);
+test(exact, async () => {
   await query(`CREATE TYPE mood AS ENUM ('ok'); CREATE DOMAIN size AS int; CREATE DOMAIN sizes AS size[];
     CREATE EXTENSION vector; SET TimeZone = 'Europe/Amsterdam'`);
   const times = ['2024-03-31T02:30:00.123Z', '0050-01-01', '-000043-03-15', '+012000-01-01'].map(
@@ -169,17 +174,21 @@ test('the server of backtab/test has transactions, and a new session in each tes
 });
 
 test('Drizzle and Kysely have types that check, and transactions in a minified page', async (t) => {
-  assert.deepEqual(await runOrmsInPage(t, project, 'postgres-18'), {
-    note: {
-      id: 1,
-      at: '2024-01-02T03:04:05.678Z',
-      tags: ['é', '"'],
-      data: [1],
-      big: '9007199254740993',
-      links: [{ note: 1 }],
+  assert.deepEqual(
+    await runOrmsInPage(t, project, 'postgres-18'),
+    {
+      note: {
+        id: 1,
+        at: '2024-01-02T03:04:05.678Z',
+        tags: ['é', '"'],
+        data: [1],
+        big: '9007199254740993',
+        links: [{ note: 1 }],
+      },
+      inside: [2, 1, 'serializable'],
+      afterRollback: 2,
+      kysely: ['2', 2, 0, 2],
     },
-    inside: [2, 1, 'serializable'],
-    afterRollback: 2,
-    kysely: ['2', 2, 0, 2],
-  });
+    assumption("Drizzle's proxy session can be extended", 'ports/postgres/drizzle.ts'),
+  );
 });

@@ -51,7 +51,7 @@ export async function run(): Promise<object> {
   const afterRollback = await db.$count(notes);
 
   let connections = 0;
-  const onCreateConnection = () => Promise.resolve(void connections++);
+  const onCreateConnection = () => Promise.resolve(connections++).then(() => undefined);
   const other = new Kysely<{ notes: { id: number } }>({
     dialect: new PostgresDialect({ pool: server.pool, onCreateConnection }),
   });

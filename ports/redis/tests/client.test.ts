@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { ServerProject } from '../../../release/servers/packed.ts';
 import { shellIn } from '../../../tests/packages/databases/shell.ts';
+import { assumption } from '../../../tests/support/assumption.ts';
 import { pageOf } from '../../../tests/support/package-in-page.ts';
 import type * as Redis from '../server.ts';
 
@@ -17,7 +18,11 @@ after(async () => {
   project[Symbol.dispose]();
 });
 
-test("node-redis's decoder gives exact values, and commands keep their order", async () => {
+const exact = assumption(
+  "node-redis's decoder works alone, and gives exact values in order",
+  'ports/redis/connection.ts',
+);
+test(exact, async () => {
   const counts = Array.from({ length: 300 }, (_, index) => index + 1);
   assert.deepEqual(await Promise.all(counts.map(() => command('INCR', 'n'))), counts);
   const large = Uint8Array.from({ length: 300_000 }, (_, index) => index);
@@ -119,13 +124,15 @@ test('a page downloads the client at its first command, and the package has its 
   const seen = await page.evaluate(async (entry) => {
     const redis = await ((await import(entry)) as typeof Redis).start();
     const isLoaded = () =>
-      performance.getEntriesByType('resource').some(({ name }) => name.includes('/client-'));
+      performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/client.js'));
     const before = isLoaded();
     await redis.command('SET', 'k', 'é'.repeat(100_000));
     const { length } = await redis.command<string>('GET', 'k');
     return [before, isLoaded(), length, await redis.command('DEL', 'k'), 'Buffer' in globalThis];
   }, '/node_modules/@backtab/redis/index.js');
   assert.deepEqual(seen, [false, true, 100_000, 1, false]);
+  const code = readFileSync(join(await project.install('redis'), 'client.js'), 'utf8');
+  assert.doesNotMatch(code, /\bimport\b/, 'an import can deadlock with a top-level await');
   const notices = readFileSync(
     join(await project.install('redis'), 'THIRD-PARTY-NOTICES.txt'),
     'utf8',

@@ -1,4 +1,3 @@
-import { sleep } from 'backtab/server';
 import type { Endpoint } from './endpoint.ts';
 import { coded, codeOf } from './errors.ts';
 import { Wire } from './wire.ts';
@@ -46,7 +45,7 @@ export class Connector {
         if (wire && this.hasEnded) throw coded('ERR_SERVER_ENDED', 'the server has ended');
         const isTransient = isLost || transient.test(codeOf(error));
         if (!isTransient || attempt === MAX_ATTEMPTS) throw error;
-        await sleep(Math.min(5 * attempt, 150));
+        await new Promise((resolve) => setTimeout(resolve, Math.min(5 * attempt, 150)));
       }
     }
   }
