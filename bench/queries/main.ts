@@ -1,10 +1,14 @@
-/** The suite `queries`: `server.query` from a page, beside PGlite in its own worker. Both keep their data in memory. */
+/**
+ * The suite `queries`: `server.query` from a page, beside PGlite in its own worker. Both keep their data in memory.
+ * `LONG=1` adds PGlite behind one bare message for each query, which other tabs could not share.
+ */
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Postgres from '../../ports/postgres-18/server.ts';
 import { ServerProject } from '../../release/servers/packed.ts';
 import { startFreshBrowser } from '../../tests/support/browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';
+import { isLong } from '../../tests/support/settings.ts';
 import { installPeers } from '../support/build.ts';
 import { Figures } from '../support/figures.ts';
 import { output } from '../support/report.ts';
@@ -12,8 +16,12 @@ import { report } from '../support/rows.ts';
 
 const ROUNDS = 3;
 const PGLITE = '/node_modules/@electric-sql/pglite/dist';
-const [OURS, PEER] = ['backtab', 'PGlite in its worker'];
-const entries = { [OURS]: '/node_modules/@backtab/postgres-18/index.js', [PEER]: '/pglite.js' };
+const OURS = 'backtab';
+const peers = {
+  'PGlite in its worker': '/pglite.js',
+  ...(isLong() && { 'PGlite behind `postMessage`': '/bare.js' }),
+};
+const entries = { [OURS]: '/node_modules/@backtab/postgres-18/index.js', ...peers };
 const works = [
   'PostgreSQL 18: 1,000 short queries, after the start',
   'PostgreSQL 18: 1,000 more short queries',
@@ -58,6 +66,21 @@ writeFileSync(
   import { worker } from '${PGLITE}/worker/index.js';
   worker({ init: () => PGlite.create() });`,
 );
+writeFileSync(
+  join(directory, 'bare.js'),
+  `const worker = new Worker('/bare-worker.js', { type: 'module' });
+  const query = (...args) => new Promise((resolve) => {
+    worker.onmessage = ({ data }) => resolve(data);
+    worker.postMessage(args);
+  });
+  export const start = () => ({ query });`,
+);
+writeFileSync(
+  join(directory, 'bare-worker.js'),
+  `import { PGlite } from '${PGLITE}/index.js';
+  const database = new PGlite();
+  onmessage = async ({ data }) => postMessage(await database.query(...data));`,
+);
 
 const figures = new Figures();
 const files = await PageServer.start({ directory });
@@ -82,8 +105,15 @@ try {
   files.stop();
 }
 for (const what of works)
-  report({
-    ...{ table: 'servers', what, where: 'Chromium', client: 'its page, with `query`', unit: 'ms' },
-    value: figures.median(what, OURS),
-    baseline: { name: PEER, value: figures.median(what, PEER) },
-  });
+  for (const name of Object.keys(peers))
+    report({
+      ...{
+        table: 'servers',
+        what,
+        where: 'Chromium',
+        client: 'its page, with `query`',
+        unit: 'ms',
+      },
+      value: figures.median(what, OURS),
+      baseline: { name, value: figures.median(what, name) },
+    });

@@ -7,7 +7,7 @@ import { browserSetting } from '../../../tests/support/settings.ts';
 test('a query in flight fails, later ones wait, and pools and listeners go on', async () => {
   await using site = await Site.start(browserSetting(), 'postgres-18');
   const [first, second] = [await site.open('a'), await site.open('a')];
-  const join = `db = (await upWith({ db: { server: 'postgres-18', disk: 'db' } }, { shared: true })).server('db');`;
+  const join = `db = (await upWith([{ name: 'db', server: 'postgres-18', disk: 'db' }], { shared: true })).server('db');`;
   await run(first, `${join} await db.query('CREATE TABLE t (n int)')`);
   await run(
     second,
