@@ -76,7 +76,12 @@ export class Supervisor {
     this.slot = slot;
     this.#options = options;
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
-    this.#sockets = network(options.network ?? DEFAULT_NETWORK);
+    // A message port halves the time of a page's short requests, and gains nothing in Node.js.
+    const usesPort = options.carrier === 'auto' && typeof process === 'undefined';
+    this.#sockets = network(
+      options.network ?? DEFAULT_NETWORK,
+      usesPort ? { carrier: 'auto' } : {},
+    );
     this.output = new Output(options.log);
     this.exited = this.#last.promise.then(async (status) => {
       await Promise.allSettled([this.#sockets.leave(), this.slot.close(this.keepsWorker)]);
