@@ -110,7 +110,14 @@ export function urlInError(error: unknown): string {
   return /https?:\/\/[^\s"'”)]+/.exec(String(error))?.[0] ?? '';
 }
 
-/** Makes the error for an `import()` that has failed. */
+/**
+ * Makes the error for an `import()` that has failed. In a page, it downloads the module again to find the cause.
+ *
+ * @param what - The module's name in the message.
+ * @param remedy - What the user can do.
+ * @param cause - The error of the import.
+ * @param url - The module's. By default it is the one in that error.
+ */
 export async function importFailure(
   what: string,
   remedy: string,

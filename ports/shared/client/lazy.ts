@@ -1,5 +1,5 @@
 /** The only part of a client that is loaded with its package. */
-import type { Server } from 'backtab/server';
+import { userFiles, type Server } from 'backtab/server';
 import { nodeModuleUrl } from '../assets.ts';
 import type { Endpoint } from './endpoint.ts';
 
@@ -33,11 +33,11 @@ export function withLazyClient<
   const call = async (method: keyof Client, args: unknown[]): Promise<unknown> => {
     loading ??= load().then(
       ({ clientOf }) => clientOf({ url, exited, doubtfulAtMs, connect: () => server.connect() }),
-      (cause: unknown) => {
+      async (cause: unknown) => {
         loading = undefined;
         const remedy =
           "serve all of the package's files, or reload the page if the site has changed";
-        throw new Error(`the server's client could not be loaded; ${remedy}`, { cause });
+        throw await userFiles.importFailure("the server's client", remedy, cause);
       },
     );
     // The caller may fill its list of parameters again before this call runs.

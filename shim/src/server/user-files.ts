@@ -1,3 +1,4 @@
+export { importFailure } from '../hosting.ts';
 export { install, type Surroundings } from './installation.ts';
 export { locate, nameOf, readWhole } from './locations.ts';
 export {

@@ -141,6 +141,8 @@ const uses = {
   'nats.js': WITH_NATS,
   'fetch.js': `network().fetch('http://web/')`,
   'server.js': 'start()',
+  'sharing.js': 'start({ shared: true })',
+  client: `(await start()).command('PING')`,
   'saved.snapshot': `start({ from: at + '/saved.snapshot' })`,
   'cluster.json': 'up()',
   'job.conf': 'up()',
