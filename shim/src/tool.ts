@@ -7,6 +7,7 @@
  */
 export { CHECKPOINT_CACHE } from './checkpoint-place.ts';
 export { concatenate } from './concatenate.ts';
+export { HTML_INSTEAD, isHtml } from './hosting.ts';
 export { openRelay, type Relay } from './relay.ts';
 export { fetchUrl } from './urls.ts';
 

@@ -214,7 +214,7 @@ for (const browser of browserNames) {
       [
         800_000,
         (response: ServerResponse) => response.end('<p>'),
-        'the server has sent other contents',
+        'the server answered with an HTML page, so the file is probably missing',
       ],
     ] as const) {
       visitor.intercept = (request, response) =>

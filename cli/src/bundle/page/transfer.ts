@@ -1,4 +1,5 @@
 /** Downloads one file of a bundle over a connection that may drop or stall, and verifies it. */
+import { HTML_INSTEAD, isHtml } from '../../../../shim/src/tool.ts';
 import type { Part } from '../manifest.ts';
 import { withRetries } from './retries.ts';
 
@@ -114,6 +115,7 @@ class Transfer {
       lastArrival = performance.now();
       // Some hosts send their index.html in place of a file that is gone.
       const isGzip = this.#size > 0 || piece.length === 0 || piece[0] === 0x1f;
+      if (!isGzip && isHtml(piece)) throw new Failure(HTML_INSTEAD, 3);
       if (!isGzip || this.#size + piece.length > this.#part.size) throw this.#wrongContents();
       this.#pieces.push(piece);
       this.#size += piece.length;
