@@ -226,6 +226,10 @@ export const packageParts: Part[] = [
     ...{ long, ports: ['redis'] },
     env: { BACKTAB_TEST_BROWSER: 'firefox', BACKTAB_ROUNDS: '20' },
   }),
+  node('front-end', 'tests/browser/hosting/front-end', {
+    ...{ ...sdk, releaseOnly, seconds: 150 },
+    ports: ['postgres-18', 'libpq', 'zlib'],
+  }),
   node('webkit', 'tests/browser/webkit/*', { long, setup: ['webkit'] }),
   node('upgrade', 'tests/packages/npm/release-upgrade', {
     ...{ releaseOnly, ports: ['redis'] },
