@@ -63,10 +63,10 @@ function copyPackages(modules: string): void {
 }
 
 async function titleOf(url: string): Promise<string> {
-  await using page = await fresh.browser.newPage();
+  const page = await fresh.browser.newPage();
   await page.goto(url, { timeout: 0 });
   await page.waitForFunction(() => document.title !== '', { timeout: 120_000, polling: 100 });
-  return await page.title();
+  return await page.title().finally(() => page.close());
 }
 
 copyPackages('npm/node_modules');
