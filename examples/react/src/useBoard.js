@@ -29,7 +29,8 @@ export function useBoard() {
       controller.abort();
       setBoard(undefined);
     };
-  }, []);
+    // A hot reload of backend.js replaces this function.
+  }, [startBackend]);
 
   const post = (path, body) =>
     request('POST', path, body).then(() => setError(undefined), setError);
