@@ -218,14 +218,14 @@ export async function pressDownload(page: Page, within: string, button: string):
   return Buffer.from(url.slice(url.indexOf(',') + 1), 'base64');
 }
 
-/** Waits until a part of the page shows a text. */
+/** Waits until a part of the page shows a text. For `<backtab-prompt>`, that is in its shadow tree. */
 export async function shows(page: Page, selector: string, text: string): Promise<void> {
   await page.waitForFunction(
-    (where, wanted) =>
-      document
-        .querySelector<HTMLElement>(where)
-        ?.innerText.replaceAll('\u00a0', ' ')
-        .includes(wanted),
+    (where, wanted) => {
+      const part = document.querySelector<HTMLElement>(where);
+      const shown = part?.shadowRoot?.querySelector('div') ?? part;
+      return shown?.innerText.replaceAll('\u00a0', ' ').includes(wanted);
+    },
     {},
     selector,
     text,

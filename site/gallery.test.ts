@@ -97,8 +97,8 @@ test('a program that is built later starts with its client and replaces the runn
   assert.equal(await page.$('.unbuilt ~ [data-program="redis"]'), null);
   await shows(page, '[data-program="redis"]', 'This copy may be outdated.');
   await start('redis');
-  await shows(page, '.node[aria-label="client"]', 'PONG');
-  assert.equal(await page.$$eval('#nodes .node', (all) => all.length), 2);
+  await shows(page, 'backtab-prompt[label="client"]', 'PONG');
+  assert.equal(await page.$$eval('backtab-prompt', (all) => all.length), 2);
   assert.equal(await page.$('#site:not([hidden])'), null);
 });
 
@@ -110,8 +110,8 @@ test('lines before and after the switch to raw mode begin where they do on Linux
   writeFileSync(join(folder, 'cluster.json'), JSON.stringify({ nodes }));
   await page.reload();
   await start('redis');
-  await shows(page, '.xterm-rows', 'down');
-  const rows = await page.$$eval('.xterm-rows > div', (all) =>
+  await shows(page, 'backtab-prompt', 'down');
+  const rows = await page.$$eval('>>> .xterm-rows > div', (all) =>
     all.map((row) => row.textContent.replaceAll('\u00a0', ' ').trimEnd()),
   );
   const banner = ['psql (15)', 'Type "help" for help.', ''];
@@ -119,10 +119,10 @@ test('lines before and after the switch to raw mode begin where they do on Linux
 });
 
 test('the scroll bar of a terminal covers no column', async () => {
-  await page.waitForSelector('.xterm-screen');
-  const text = await page.$eval('.xterm-screen', (screen) => screen.getBoundingClientRect().right);
+  await page.waitForSelector('>>> .xterm-screen');
+  const text = await page.$eval('>>> .xterm-screen', (screen) => screen.getBoundingClientRect().right);
   const bar = await page.$eval(
-    '.xterm .scrollbar.vertical',
+    '>>> .xterm .scrollbar.vertical',
     (it) => it.getBoundingClientRect().left,
   );
   assert.ok(text <= bar, `the text ends at ${text}, and the bar begins at ${bar}`);

@@ -57,6 +57,9 @@ export { startSpareThread } from './nodejs/threads.ts';
 
 export { reuseWorkers } from './page/worker-pool.ts';
 
+export { loadTerminals } from './prompt/terminal/load.ts';
+export { wordsOf } from './prompt/words.ts';
+
 export { replaceFile } from './server/replace-file.ts';
 export { decodeSnapshot } from './server/snapshot-file.ts';
 

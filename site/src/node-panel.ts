@@ -1,6 +1,7 @@
 import { spawn, type ExitStatus, type Node, type SpawnOptions } from '../../shim/src/index.ts';
-import { LineTerminal } from './line-terminal.ts';
 import { part } from './part.ts';
+import { followScreenReader } from './screen-reader.ts';
+import { describeExit, ProgramTerminal } from './terminals.ts';
 
 /** What a panel shows and runs. */
 export interface NodePanelOptions {
@@ -25,13 +26,12 @@ type State = 'starting' | 'running' | 'ended';
 export class NodePanel {
   readonly element: HTMLElement;
   readonly #options: NodePanelOptions;
-  readonly #terminal: LineTerminal;
+  readonly #terminal: ProgramTerminal;
   readonly #part: (name: string) => HTMLElement;
   readonly #buttons: Readonly<Record<'start' | 'stop' | 'kill', HTMLButtonElement>>;
   /** Settles when the node that runs has ended and is shown so; absent while none runs. */
   #finished: Promise<void> | undefined;
   #node: Node | undefined;
-  #input: WritableStreamDefaultWriter<Uint8Array> | undefined;
 
   /** Adds the panel to the page; nothing runs before {@link NodePanel.start}. */
   constructor(parent: HTMLElement, options: NodePanelOptions) {
@@ -49,17 +49,12 @@ export class NodePanel {
     this.#part('title').textContent = options.title;
     element.setAttribute('aria-label', options.title);
     parent.append(element);
-    this.#terminal = new LineTerminal(
+    this.#terminal = new ProgramTerminal(
       this.#part('terminal'),
       `Terminal of the ${options.title}`,
-      options.interactive
-        ? {
-            onLine: (line) => this.#send(`${line}\n`),
-            onEndOfInput: () => this.closeInput(),
-            onResize: (columns, rows) => this.#node?.resize(columns, rows),
-          }
-        : undefined,
+      options.interactive,
     );
+    followScreenReader(this.#terminal.screen);
     this.#buttons.start.onclick = () => void this.restart();
     this.#buttons.stop.onclick = () => options.stop(this);
     this.#buttons.stop.title = options.stopTitle;
@@ -67,7 +62,7 @@ export class NodePanel {
   }
 
   get hasUnsentLine(): boolean {
-    return this.#terminal.hasUnsentLine;
+    return this.#terminal.screen.hasUnsentLine;
   }
 
   /** Starts the node, unless it runs. */
@@ -90,32 +85,20 @@ export class NodePanel {
   /** Kills the node if it runs, and takes the panel off the page; then its names are free. */
   async remove(): Promise<void> {
     await this.kill();
-    this.#terminal.dispose();
+    this.#terminal.screen.dispose();
     this.element.remove();
   }
 
   /** Runs a node until it has ended and everything it printed is shown. */
   async #run(): Promise<void> {
     this.#show('starting', 'starting');
-    let rawOffset = Infinity;
-    const enterRawMode = (outputOffset: number): void => {
-      rawOffset = outputOffset;
-      this.#terminal.setRaw((keys) => this.#send(keys));
-    };
+    this.#terminal.discardInput();
     const node = spawn({
       ...this.#options.spawn,
-      ...(this.#options.interactive && { console: { ...this.#terminal.size, enterRawMode } }),
+      ...(this.#options.interactive && { console: this.#terminal.console }),
       progress: (message) => this.#show('starting', message),
     });
     this.#node = node;
-    this.#input = node.stdin.getWriter();
-    // Writing to a program that has ended fails; the panel says that it has ended anyway.
-    this.#input.closed.catch(() => undefined);
-    const shown = Promise.all([
-      this.#follow(node.stdout, (offset) => offset >= rawOffset),
-      // backtab's own messages do not pass through a kernel's terminal driver.
-      this.#follow(node.stderr, () => false),
-    ]);
     node.started.then(
       ({ name, ip }) => {
         this.#part('name').textContent = name;
@@ -125,15 +108,15 @@ export class NodePanel {
       // `exited` says why.
       () => undefined,
     );
-    const exit = await node.exited;
-    await shown;
+    const decoder = new TextDecoder();
+    const exit = await this.#terminal.attach(node, {
+      onOutput: (bytes) => this.#options.onOutput?.(decoder.decode(bytes, { stream: true })),
+    });
     this.#node = undefined;
-    this.#input = undefined;
-    this.#terminal.setRaw(undefined);
     const ending = describeExit(exit);
-    await this.#terminal.write(`\n\x1b[2m[${ending}]\x1b[0m\n`);
+    await this.#terminal.note(ending);
     if (exit.reason === 'trap' || exit.reason === 'error') {
-      await this.#terminal.write(`${exit.message ?? ''}\n`);
+      await this.#terminal.print(`${exit.message ?? ''}\n`);
     }
     this.#show('ended', ending);
     this.#options.onExit?.(exit);
@@ -141,42 +124,17 @@ export class NodePanel {
 
   /** Gives the program the end of its input. */
   closeInput(): void {
-    this.#input?.close().catch(() => undefined);
+    this.#terminal.closeInput();
   }
 
   /** Types a line into the terminal, and Enter. */
   enter(line: string): void {
-    this.#terminal.type(`${line}\r`);
-    this.#terminal.focus();
+    this.#terminal.enter(line);
+    this.focus();
   }
 
   focus(): void {
-    this.#terminal.focus();
-  }
-
-  #send(text: string): void {
-    this.#input?.write(new TextEncoder().encode(text)).catch(() => undefined);
-  }
-
-  /**
-   * Shows a stream until it ends. Held up while the terminal is busy, as a slow reader would.
-   *
-   * @param isRaw - whether the chunk at an offset has the carriage returns that it needs
-   */
-  #follow(stream: ReadableStream<Uint8Array>, isRaw: (offset: number) => boolean): Promise<void> {
-    let offset = 0;
-    const decoder = new TextDecoder();
-    return stream
-      .pipeTo(
-        new WritableStream({
-          write: async (bytes) => {
-            await this.#terminal.write(isRaw(offset) ? bytes : withCarriageReturns(bytes));
-            offset += bytes.length;
-            this.#options.onOutput?.(decoder.decode(bytes, { stream: true }));
-          },
-        }),
-      )
-      .catch(() => undefined);
+    this.#terminal.screen.focus();
   }
 
   #show(state: State, words: string): void {
@@ -185,32 +143,5 @@ export class NodePanel {
     this.#buttons.start.textContent = state === 'ended' ? 'Start' : 'Restart';
     this.#buttons.stop.disabled = state !== 'running';
     this.#buttons.kill.disabled = state === 'ended';
-  }
-}
-
-/** Ends lines with "\r\n", which the terminal does not do by itself once it is in raw mode. */
-function withCarriageReturns(bytes: Uint8Array): Uint8Array {
-  const result = new Uint8Array(2 * bytes.length);
-  let size = 0;
-  for (const byte of bytes) {
-    if (byte === 10) result[size++] = 13;
-    result[size++] = byte;
-  }
-  return result.subarray(0, size);
-}
-
-/** How a node ended, in a few words. */
-function describeExit(exit: ExitStatus): string {
-  switch (exit.reason) {
-    case 'exit':
-      return `exited with status ${exit.status}`;
-    case 'killed':
-      return exit.message === undefined || exit.message === 'killed'
-        ? 'killed'
-        : `killed: ${exit.message}`;
-    case 'trap':
-      return 'crashed';
-    case 'error':
-      return 'failed to start';
   }
 }

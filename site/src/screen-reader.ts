@@ -1,20 +1,19 @@
+import type { LineTerminal } from './terminals.ts';
+
 const KEY = 'backtab-demo/screen-reader';
 
-/**
- * Applies the page's "screen reader" choice now and at each change, and remembers it. It is a choice
- * because the terminal cannot take text from emoji pickers and the like in that mode.
- */
-export function followScreenReader(apply: (on: boolean) => void, signal: AbortSignal): void {
+/** Applies the page's "screen reader" choice to a terminal now and at each change, and remembers it. */
+export function followScreenReader(terminal: LineTerminal): void {
   const box = document.querySelector<HTMLInputElement>('input#screen-reader');
   if (box === null) throw new Error('the page has no #screen-reader');
   box.checked = localStorage.getItem(KEY) === 'on';
-  apply(box.checked);
+  terminal.setScreenReader(box.checked);
   box.addEventListener(
     'change',
     () => {
       localStorage.setItem(KEY, box.checked ? 'on' : 'off');
-      apply(box.checked);
+      terminal.setScreenReader(box.checked);
     },
-    { signal },
+    { signal: terminal.disposed },
   );
 }

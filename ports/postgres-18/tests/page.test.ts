@@ -8,7 +8,7 @@ import { root } from '../../../tests/support/tool.ts';
 import { startFreshBrowser } from '../../../tests/support/browser.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
 
-const [alice, bob] = ['.node[aria-label="alice"]', '.node[aria-label="bob"]'];
+const [alice, bob] = ['backtab-prompt[label="alice"]', 'backtab-prompt[label="bob"]'];
 
 test('the steps make one psql wait for the other, and the result survives a reload', async (t) => {
   const server = await serveDemo(root, 0);
@@ -25,7 +25,7 @@ test('the steps make one psql wait for the other, and the result survives a relo
     await shows(page, bob, 'bob=#');
   };
   const step = (number: number) => page.locator(`#steps li:nth-child(${number}) button`).click();
-  const textOf = (node: string) => page.$eval(node, (it) => (it as HTMLElement).innerText);
+  const textOf = (node: string) => page.$eval(node, (it) => it.shadowRoot?.querySelector('div')?.innerText ?? '');
 
   await start();
   await step(1);

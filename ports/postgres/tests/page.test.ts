@@ -14,7 +14,7 @@ test('one click starts the server and psql, and a table survives a reload', asyn
   t.after(() => fresh.close());
   const page = await openTab(fresh.browser);
   await page.setViewport({ width: 1280, height: 900 });
-  const psql = '.node[aria-label="psql"]';
+  const psql = 'backtab-prompt[label="psql"]';
   const startAndEnter = async (line: string, answer: string): Promise<void> => {
     await page.goto(`${server.url}gallery`);
     await page.locator('[data-program="postgres"] button').click();

@@ -15,7 +15,7 @@ test('the page has a terminal with job control', async (t) => {
   const page = await openTab(fresh.browser);
   await page.setViewport({ width: 1280, height: 900 });
   await page.goto(`${server.url}gallery`);
-  const prints = (text: string) => shows(page, '.xterm-rows', text);
+  const prints = (text: string) => shows(page, 'backtab-prompt', text);
   const enter = async (line: string, answer: string): Promise<void> => {
     await page.keyboard.type(`${line}\n`);
     await prints(answer);
@@ -49,8 +49,7 @@ test('the page has a terminal with job control', async (t) => {
   await prints('resized 42');
 
   await enter('sync; exit 3', 'exited with status 3');
-  await page.locator('.node [data-part="start"]').click();
-  await page.locator('.xterm-screen').click();
-  await shows(page, '.node .state', 'running');
+  await page.locator('backtab-prompt >>> #start').click();
+  await shows(page, 'backtab-prompt', 'running');
   await enter('tail -n 1 primes-10000.txt', '9973');
 });

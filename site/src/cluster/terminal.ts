@@ -1,6 +1,7 @@
 import { spawn, type Node } from '../../../shim/src/index.ts';
-import { LineTerminal } from '../line-terminal.ts';
 import { createButton, part } from '../part.ts';
+import { followScreenReader } from '../screen-reader.ts';
+import { LineTerminal } from '../terminals.ts';
 import { hostOf } from './links.ts';
 import { CLIENT_PORT, CLIENT_PROGRAM } from './session.ts';
 
@@ -31,6 +32,7 @@ export class ClientTerminal {
         onEndOfInput: () => undefined,
       },
     );
+    followScreenReader(this.#terminal);
     for (const button of element.querySelectorAll<HTMLButtonElement>('[data-part="try"] button')) {
       button.onclick = () => {
         this.#terminal.type(`${button.textContent}\r`);

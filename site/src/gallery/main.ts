@@ -1,5 +1,6 @@
 /** The gallery: a card for each program, which starts it together with its client or web site. */
 import { browserProblem, network } from '../../../shim/src/index.ts';
+import { PromptElement } from '../../../shim/src/prompt/index.ts';
 import type { NodeExit } from '../../../shim/src/stack/index.ts';
 import { Supervisor } from '../../../shim/src/tool.ts';
 import { part } from '../part.ts';
@@ -55,15 +56,15 @@ function startNodes(entry: GalleryEntry, signal: AbortSignal): void {
       const contents = await loading;
       signal.throwIfAborted();
       const { promise: exited, resolve } = Promise.withResolvers<NodeExit>();
-      const address = new URL(program, document.baseURI);
-      const panel = workbench.start(
-        name,
-        { ...options, program: address, files: contents },
-        resolve,
-      );
+      const prompt = new PromptElement();
+      prompt.setAttribute('label', name);
+      prompt.setAttribute('program', program);
+      prompt.options = { ...options, files: contents };
+      prompt.addEventListener('statechange', () => prompt.exit && resolve(prompt.exit));
+      workbench.embed(prompt);
       shown.add(name);
-      enableSteps(name, panel);
-      panel.focus();
+      enableSteps(name, prompt);
+      prompt.focus();
       // Only servers and restarts need the start, and the workbench kills its own terminals.
       return { exited, started: new Promise(() => undefined), kill: () => undefined };
     },

@@ -1,5 +1,5 @@
 /** The steps of steps.html: buttons that type their text into the terminal of a node. */
-import type { NodePanel } from '../node-panel.ts';
+import type { PromptElement } from '../../../shim/src/prompt/index.ts';
 import { byId } from '../part.ts';
 
 const steps = byId('steps');
@@ -12,9 +12,12 @@ export function showSteps(program: string): void {
 }
 
 /** Enables the steps that type into this node. */
-export function enableSteps(node: string, panel: NodePanel): void {
+export function enableSteps(node: string, prompt: PromptElement): void {
   for (const button of buttons.filter(({ dataset }) => dataset['node'] === node)) {
     button.disabled = false;
-    button.onclick = () => panel.enter(button.textContent.trim().replaceAll(/\s+/g, ' '));
+    button.onclick = () => {
+prompt.enter(button.textContent.trim().replaceAll(/\s+/g, ' '));
+prompt.focus();
+};
   }
 }

@@ -1,8 +1,4 @@
-/** Takes a line apart as a shell does: words between blanks, which quotes keep together. */
-export function wordsOf(line: string): string[] {
-  const words = line.matchAll(/(?:[^\s"']+|"[^"]*"|'[^']*')+/g);
-  return [...words].map(([word]) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
-}
+export { wordsOf } from '../../../shim/src/tool.ts';
 
 /**
  * Reads environment variables, one `NAME=VALUE` a line.

@@ -1,4 +1,5 @@
 import type { ExitStatus, SpawnOptions } from '../../../shim/src/index.ts';
+import type { PromptElement } from '../../../shim/src/prompt/index.ts';
 import { DiskPanel } from '../disk-panel.ts';
 import { NetworkPanel } from '../network-panel.ts';
 import { NodePanel } from '../node-panel.ts';
@@ -22,7 +23,7 @@ export class Workbench {
     disk: select('#disk').cloneNode(true),
     network: select('#network').cloneNode(true),
   };
-  #panels: NodePanel[] = [];
+  #panels: Pick<NodePanel, 'remove'>[] = [];
   /** Settles when all removed nodes have exited, which frees their names and disks. */
   #removed: Promise<unknown> = Promise.resolve();
 
@@ -61,6 +62,13 @@ export class Workbench {
     this.#panels.push(panel);
     panel.start();
     return panel;
+  }
+
+  /** Shows an element among the terminals, and starts it. */
+  embed(prompt: PromptElement): void {
+    select('#nodes').append(prompt);
+    this.#panels.push({ remove: () => prompt.stop().then(() => prompt.remove()) });
+    prompt.start();
   }
 
   #removePanels(): Promise<unknown> {

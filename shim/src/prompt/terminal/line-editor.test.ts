@@ -45,7 +45,7 @@ test('a character that a person sees as one is one', () => {
 
 test('keys without a meaning change nothing', () => {
   const editor = new LineEditor();
-  assert.deepEqual(editor.feed('\t\x1b[15~\x1bq\x00\x1b'), []);
+  assert.deepEqual(editor.feed('\x1b[15~\x1bq\x00\x1b'), []);
   assert.equal(editor.text, '');
 });
 
@@ -84,4 +84,8 @@ test('the history goes up and down and keeps the line under way', () => {
   assert.equal(after(DOWN), 'two');
   assert.equal(after(DOWN), 'draft');
   assert.equal(after(DOWN), 'draft');
+});
+
+test('a pasted tab stays in its line', () => {
+  assert.deepEqual(new LineEditor().feed('SELECT\t1\r').at(-1), { type: 'line', line: 'SELECT\t1' });
 });

@@ -11,7 +11,7 @@ const KEY = /\x1b\[[0-9;]*[A-Za-z~]|\x1bO[A-Za-z]|\x1b.?|[^\x1b]/gsu;
 const graphemes = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 
 /**
- * The line discipline of the demo's terminals: one line of text with a cursor and a history, edited
+ * The line discipline of a terminal: one line of text with a cursor and a history, edited
  * with the keys that readline has made usual. It knows nothing of how the line is shown.
  */
 export class LineEditor {
@@ -98,8 +98,9 @@ export class LineEditor {
       case '\x17':
         return this.#set(this.before.replace(/\S*\s*$/u, ''), this.after);
     }
-    // Keys without a meaning here, and characters that would move the terminal's cursor.
-    if (/^[\p{Cc}]/u.test(key)) return undefined;
+    // Keys without a meaning here, and characters that would move the terminal's cursor. A pasted tab
+    // separates words or indents code.
+    if (key !== '\t' && /^[\p{Cc}]/u.test(key)) return undefined;
     return this.#set(this.before + key, this.after);
   }
 

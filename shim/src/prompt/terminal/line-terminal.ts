@@ -1,10 +1,12 @@
 import { FitAddon } from '@xterm/addon-fit';
-import { Terminal, type IMarker, type ITheme } from '@xterm/xterm';
+import { Terminal, type IMarker } from '@xterm/xterm';
+import { addStyles, themeOf } from './appearance.ts';
 import { LineEditor } from './line-editor.ts';
-import { followScreenReader } from './screen-reader.ts';
 
 /** What a {@link LineTerminal} tells its owner. */
 export interface LineTerminalEvents {
+  /** Takes typed and pasted keys in place of {@link LineTerminal.type}. */
+  onKeys?(keys: string): void;
   /** A line was entered; the text is without its line end. */
   onLine(line: string): void;
   /** Ctrl-D was pressed on an empty line. */
@@ -12,22 +14,6 @@ export interface LineTerminalEvents {
   /** The number of columns or rows has changed. */
   onResize?(columns: number, rows: number): void;
 }
-
-const LIGHT: ITheme = {
-  background: '#ffffff',
-  foreground: '#1c2128',
-  cursor: '#1c2128',
-  cursorAccent: '#ffffff',
-  selectionBackground: '#b6d7ff',
-};
-const DARK: ITheme = {
-  background: '#12161c',
-  foreground: '#dde3ea',
-  cursor: '#dde3ea',
-  cursorAccent: '#12161c',
-  selectionBackground: '#2c4f7c',
-};
-const darkScheme = matchMedia('(prefers-color-scheme: dark)');
 
 /**
  * A terminal that shows a program's output and, when given events, lets a person type lines for
@@ -53,40 +39,45 @@ export class LineTerminal {
   #onKeys: ((keys: string) => void) | undefined;
   /** Settles when everything asked for so far is on the screen. */
   #drawn: Promise<void> = Promise.resolve();
+  /** The output of the last step in the queue, until that step begins. */
+  #batch: (Uint8Array | string)[] | undefined;
 
   /**
-   * @param element - where it is put; it takes that element's size and follows it
+   * @param element - where it is put; it takes that element's font size, and follows its size and color
    * @param label - what assistive technology calls it
    */
   constructor(element: HTMLElement, label: string, events?: LineTerminalEvents) {
     this.#events = events;
+    const { signal } = this.#listeners;
+    addStyles(element, signal);
     this.#terminal = new Terminal({
       convertEol: true,
-      cursorBlink: events !== undefined,
+      cursorBlink: events !== undefined && !matchMedia('(prefers-reduced-motion)').matches,
       cursorInactiveStyle: events === undefined ? 'none' : 'outline',
       disableStdin: events === undefined,
       fontFamily: 'ui-monospace, "DejaVu Sans Mono", Menlo, Consolas, monospace',
-      fontSize: 0.875 * parseFloat(getComputedStyle(document.documentElement).fontSize),
+      fontSize: parseFloat(getComputedStyle(element).fontSize) || 14,
       lineHeight: 1.15,
       minimumContrastRatio: 4.5,
-      theme: darkScheme.matches ? DARK : LIGHT,
     });
-    const { signal } = this.#listeners;
-    followScreenReader((on) => (this.#terminal.options.screenReaderMode = on), signal);
-    const followScheme = (): void => {
-      this.#terminal.options.theme = darkScheme.matches ? DARK : LIGHT;
-    };
-    darkScheme.addEventListener('change', followScheme, { signal });
     const fit = new FitAddon();
     this.#terminal.loadAddon(fit);
     this.#terminal.open(element);
     this.#terminal.textarea?.setAttribute('aria-label', label);
     this.#terminal.onResize(({ cols, rows }) => events?.onResize?.(cols, rows));
-    const sizes = new ResizeObserver(() => fit.fit());
+    const adapt = (): void => {
+      // A hidden terminal would shrink to nothing, and lose its lines.
+      if (element.clientWidth === 0) return;
+      this.#terminal.options.theme = themeOf(element);
+      fit.fit();
+    };
+    adapt();
+    element.addEventListener('transitionend', adapt, { signal });
+    const sizes = new ResizeObserver(adapt);
     sizes.observe(element);
     signal.addEventListener('abort', () => sizes.disconnect());
     this.#terminal.attachCustomKeyEventHandler((event) => !this.#belongsToBrowser(event));
-    if (events !== undefined) this.#terminal.onData((data) => this.type(data));
+    if (events !== undefined) this.#terminal.onData((keys) => (events.onKeys ? events.onKeys(keys) : this.type(keys)));
   }
 
   /** Frees the terminal, once all output is on the screen. */
@@ -97,6 +88,24 @@ export class LineTerminal {
 
   get size(): { columns: number; rows: number } {
     return { columns: this.#terminal.cols, rows: this.#terminal.rows };
+  }
+
+  /** Aborts when the terminal is disposed. */
+  get disposed(): AbortSignal {
+    return this.#listeners.signal;
+  }
+
+  /** The text on the screen and above it, with wrapped lines joined. */
+  get text(): string {
+    const buffer = this.#terminal.buffer.active;
+    const rows = Array.from({ length: buffer.length }, (_, index) => buffer.getLine(index));
+    const texts = rows.map((row) => (row?.isWrapped ? '' : '\n') + (row?.translateToString(true) ?? ''));
+    return texts.join('').replace(/^\n/, '').trimEnd();
+  }
+
+  /** It is a choice, because in that mode the terminal cannot take text from emoji pickers and the like. */
+  setScreenReader(isOn: boolean): void {
+    this.#terminal.options.screenReaderMode = isOn;
   }
 
   /** Whether text has been typed, but not yet entered. */
@@ -120,12 +129,20 @@ export class LineTerminal {
 
   /** Shows output of the program; settles when it is on the screen. */
   write(output: Uint8Array | string): Promise<void> {
-    return this.#queue(async () => {
-      const { before, after } = this.#shown;
-      await this.#erase();
-      await this.#put(output);
-      await this.#draw(before, after);
-    });
+    // Each step costs a timer, which would limit a program to a few hundred writes a second.
+    if (this.#batch === undefined) {
+      const batch: (Uint8Array | string)[] = [];
+      void this.#queue(async () => {
+        if (this.#batch === batch) this.#batch = undefined;
+        const { before, after } = this.#shown;
+        await this.#erase();
+        await Promise.all(batch.map((each) => this.#put(each)));
+        await this.#draw(before, after);
+      });
+      this.#batch = batch;
+    }
+    this.#batch.push(output);
+    return this.#drawn;
   }
 
   /** Takes keys as if they had been typed; `\r` is Enter. */
@@ -150,7 +167,8 @@ export class LineTerminal {
           });
           break;
         case 'end-of-input':
-          this.#events?.onEndOfInput();
+          // It must not overtake a line that is still being drawn.
+          void this.#drawn.then(() => this.#events?.onEndOfInput());
           break;
       }
     }
@@ -162,21 +180,26 @@ export class LineTerminal {
 
   /**
    * Keys that the terminal must leave alone: copying a selection, and Tab, which moves the focus. In
-   * raw mode shells complete names with Tab, and Shift-Tab remains as the way out.
+   * raw mode shells complete names with Tab, and Shift-Tab remains as the way out. The line editor has no use
+   * for the keys that paste, reload and focus the address bar.
    */
   #belongsToBrowser(event: KeyboardEvent): boolean {
     const copies = (event.ctrlKey || event.metaKey) && event.key.toLowerCase() === 'c';
     const movesFocus = event.key === 'Tab' && (this.#onKeys === undefined || event.shiftKey);
+    const isUnused = (event.ctrlKey && !event.altKey ? /^[vrl]$/i : /^F\d+$/).test(event.key);
+    if (isUnused && this.#onKeys === undefined) return true;
     return movesFocus || (copies && this.#terminal.hasSelection());
   }
 
   /** Runs steps one after the other: each needs the cursor where the one before left it. */
   #queue(step: () => Promise<void>): Promise<void> {
-    this.#drawn = this.#drawn.then(step);
+    this.#batch = undefined;
+    if (!this.disposed.aborted) this.#drawn = this.#drawn.then(step);
     return this.#drawn;
   }
 
   #put(text: Uint8Array | string): Promise<void> {
+    if (text.length === 0) return Promise.resolve();
     return new Promise((resolve) => this.#terminal.write(text, resolve));
   }
 
