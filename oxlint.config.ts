@@ -10,6 +10,7 @@ const places = [
   'sim',
   'server',
   'stack',
+  'prompt',
   'test-runners',
   'common',
 ];

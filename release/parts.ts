@@ -208,6 +208,16 @@ export const packageParts: Part[] = [
     ...{ long, needs, ports: ['redis'] },
     env: { BACKTAB_TEST_BROWSER: 'firefox' },
   }),
+  node('prompt', 'tests/browser/prompt/element', { needs, ports: ['redis'] }),
+  node('prompt', 'tests/browser/prompt/bundled', { long, needs, ports: ['redis'] }),
+  node('prompt', 'tests/browser/prompt/packages', {
+    ...{ releaseOnly, needs },
+    ports: ['postgres-18', 'mariadb-11', 'valkey-9', 'python-3.13', 'php-8.4'],
+  }),
+  node('prompt-firefox', 'tests/browser/prompt/element', {
+    ...{ long, needs, ports: ['redis'] },
+    env: { BACKTAB_TEST_BROWSER: 'firefox' },
+  }),
   node('webkit', 'tests/browser/webkit/*', { long, setup: ['webkit'] }),
   node('upgrade', 'tests/packages/npm/release-upgrade', {
     ...{ releaseOnly, ports: ['redis'] },

@@ -5,6 +5,7 @@ import {
   userFiles,
   type Files,
   type Kind,
+  type PromptSession,
   type Recipe,
   type RunOptions,
   type RunResult,
@@ -20,6 +21,7 @@ import {
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
 import { iniOf, settings, unsetIn, type Settings } from './ini.ts';
+import { SHELL } from './shell.ts';
 
 export type { RunOptions, RunResult, Settings };
 export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
@@ -96,6 +98,12 @@ export function run(options: string | RunOptions<PhpOptions>): Promise<RunResult
 /** Starts PHP-FPM or the command line. Resolves when it listens, or without a port when it has begun. */
 export function start(options: PhpOptions = {}): Promise<Server> {
   return launcher.start(options);
+}
+
+/** Runs an interactive shell for `<backtab-prompt>`, or the program that the options name. */
+export function prompt(session: PromptSession<PhpOptions>): Promise<void> {
+  const { options } = session;
+  return commandLine.runInTerminal(session, isFpm(options) ? { ...options, code: SHELL } : options);
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting PHP. */

@@ -111,3 +111,5 @@ export function simNode(
 ): Promise<SimNode> {
   return postgres.simNode(options);
 }
+
+export { prompt } from './prompt.ts';

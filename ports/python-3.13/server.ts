@@ -4,6 +4,7 @@ import {
   read,
   userFiles,
   type Files,
+  type PromptSession,
   type Reader,
   type Recipe,
   type RunOptions,
@@ -118,6 +119,15 @@ export function run(options: string | RunOptions<PythonOptions>): Promise<RunRes
 /** Starts Python, and resolves when it listens on `port`, or without that option when it has begun. */
 export function start(options: PythonOptions): Promise<Server> {
   return launcher.start(options);
+}
+
+/** Runs the interactive interpreter for `<backtab-prompt>`, or the program that the options name. */
+export function prompt(session: PromptSession<PythonOptions>): Promise<void> {
+  // A block at the end of the input runs only after an empty line.
+  if (/(\n[ \t]|(^|\n)(for|while|if|with|def|class|else|except)\b).*$/.test(session.input)) session.input += '\n';
+  // The newer prompt needs curses.
+  const env = { PYTHON_BASIC_REPL: '1', ...session.options.env };
+  return launcher.runInTerminal(session, { ...session.options, env });
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting Python. */

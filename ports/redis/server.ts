@@ -40,3 +40,5 @@ export function validate(options: object): void {
 export function simNode(options: SimOptions<RedisOptions> = {}): Promise<SimNode> {
   return launcher.simNode(options);
 }
+
+export { prompt } from './prompt.ts';

@@ -31,3 +31,5 @@ export function validate(options: object): void {
 export function simNode(options: SimOptions<ValkeyOptions> = {}): Promise<SimNode> {
   return launcher.simNode(options);
 }
+
+export { prompt } from '../redis/prompt.ts';

@@ -11,6 +11,7 @@ import './cli.mjs';
 import { externalLibrary } from './external-library.mjs';
 import { nodeModule, nodeScript, writeDevelopmentEntry, writeRequireEntry } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';
+import { buildPrompt } from './prompt.ts';
 import { pruneTypes } from './prune-types.ts';
 import { buildServiceWorker } from './service-worker.mjs';
 import { buildWorker } from './worker.mjs';
@@ -119,7 +120,7 @@ const nodeRuntime = await Promise.all([
 writeRequireEntry('shim/dist');
 writeRequireEntry('shim/dist', 'server-');
 // A pre-bundled layer would contain a second copy of the runtime.
-for (const page of ['index.js', 'server.js', 'stack.js']) writeDevelopmentEntry('shim/dist', page);
+for (const page of ['index.js', 'server.js', 'stack.js', 'prompt.js']) writeDevelopmentEntry('shim/dist', page);
 // Every node downloads and parses it. Names stay, for stack traces.
 const compact = { minifyWhitespace: true, lineLimit: 200 };
 const worker = await buildWorker('shim/dist', { ...compact, sourcemap: true, forNode: true });
@@ -129,7 +130,8 @@ writeFileSync(
   '// Nothing loads this file: WASI preview 1 is part of worker.js.\n',
 );
 const serviceWorker = await buildServiceWorker('shim/dist');
-writeNotices([runtime, layers, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
+const prompt = await buildPrompt('shim/dist');
+writeNotices([runtime, layers, prompt, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
 
 const tsc = ['node_modules/typescript/bin/tsc', '-p', 'shim'];
 const { status } = spawnSync(process.execPath, tsc, { stdio: 'inherit' });

@@ -14,7 +14,7 @@ const realWorld = [
   'service-worker/**',
   'nodejs/{outside,publish}/**',
   // They use the runtime from outside, as a user's code does.
-  '{server,stack,test-runners}/**',
+  '{prompt,server,stack,test-runners}/**',
   // The browser's lock on the browser's database.
   'disk/store/ownership.ts',
   // The loader of the thread's code. Nodes wait for it with `host.external`.

@@ -1,5 +1,6 @@
 /** Finds a server package for an element, also in a page without an import map. */
 import { specifierOf } from '../common/package-name.ts';
+import { importFailure, scriptProblem } from '../hosting.ts';
 import type { PromptSession, Server } from '../server/index.ts';
 import { asPackage, load } from '../stack/packages.ts';
 import { messageOf } from '../thrown.ts';
@@ -19,16 +20,15 @@ const failures = new Map<string, number>();
 
 /** @throws Error with the cause and the remedy. */
 export async function importPackage(server: string, own: Settings['load']): Promise<PromptPackage> {
-  const module = await (own?.().catch((cause: unknown) => {
-    const remedy = 'check the connection, and reload the page';
-    throw new Error(`cannot load ${server} (${messageOf(cause)}); ${remedy}`, { cause });
+  const module = await (own?.().catch(async (cause: unknown) => {
+ throw await importFailure(server, 'check the connection, and reload the page', cause);
   }) ?? importUnregistered(server));
   // cast: its servers are those of `backtab/server`.
   return asPackage(module, server) as PromptPackage;
 }
 
 async function importUnregistered(server: string): Promise<unknown> {
-  // A package looks here if no import map names the runtime; see release/servers/stage.ts.
+  // A package looks here if no import map names the runtime; see server/beside-runtime.ts.
   Reflect.set(globalThis, Symbol.for('backtab.server'), () => import('../server/index.ts'));
   if (/^[^@].*\/|^\/|\.m?js$/.test(server)) {
     const url = new URL(server, document.baseURI);
@@ -53,11 +53,10 @@ async function importUrl(url: string): Promise<unknown> {
     return await load(count === 0 ? url : `${url}#${count}`);
   } catch (cause) {
     failures.set(url, count + 1);
-    const reason = messageOf(cause);
+    const reason = (await scriptProblem(url)) ?? messageOf(cause);
     const advice = /specifier|module name/i.test(reason)
       ? 'this package needs an import map for "backtab" and "backtab/server"'
-      : 'check the connection, the attribute server, and that the package is served there, with CORS if that is another origin';
-    const detail = reason.includes(url) ? '' : ` (${reason})`;
-    throw new Error(`cannot load ${url}${detail}; ${advice}`, { cause });
+      : 'check the connection, the attribute server, and that the package is served there';
+    throw new Error(`cannot load ${url} (${reason}); ${advice}`, { cause });
   }
 }

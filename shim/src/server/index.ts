@@ -10,6 +10,7 @@ export type { ChangeRules, ClockRules, Kind, Recipe, Running, Saved } from './re
 export type { Files, ServerOptions } from './options.ts';
 export type { Server, ServerClock, ServerFaults, Snapshot, SnapshotSource } from './server.ts';
 export type { ServerError, ServerErrorCode } from './errors.ts';
+export type { PromptSession } from './prompt.ts';
 export type { RunOptions, RunResult } from './run.ts';
 export type { SimNode, SimOptions } from './sim-node.ts';
 export type { FrozenDisk } from '../disk/frozen/format.ts';

@@ -6,8 +6,10 @@ import { rethrowWithCode } from './errors.ts';
 import { diskOf } from './instance.ts';
 import { launch } from './launch.ts';
 import type { ServerOptions } from './options.ts';
+import type { PromptSession } from './prompt.ts';
 import { validateOptions } from './read-options.ts';
 import type { Kind } from './recipe.ts';
+import { runInTerminal } from './run-in-terminal.ts';
 import { runToEnd, type RunOptions, type RunResult } from './run.ts';
 import type { Server } from './server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from './sim-node.ts';
@@ -23,6 +25,8 @@ export interface Launcher<Options extends ServerOptions> {
   readonly simNode: (options?: Partial<SimOptions<Options>>) => Promise<SimNode>;
   /** Runs the program to its end, and resolves to its status and output. */
   readonly run: (options: RunOptions<Options>) => Promise<RunResult>;
+  /** Runs the program to its end in the terminal of a `<backtab-prompt>`, for an interpreter. */
+  readonly runInTerminal: (session: PromptSession, options: Options) => Promise<void>;
   /** Starts the program with the package's files and variables but without the recipe, for a client that it includes. */
   readonly spawn: (options: Omit<SpawnOptions, 'program'>) => Promise<Node>;
   /** Starts a server in a private network, shuts it down, and resolves to its disk for {@link Storage.install}. */
@@ -47,6 +51,7 @@ export function defineServer<Options extends ServerOptions>(
     },
     simNode: (options = {}) => withDownloads(() => simNodeOf(kind, options)).catch(rethrowWithCode),
     run: (options) => runToEnd(kind, options).catch(rethrowWithCode),
+    runInTerminal: (session, options) => runInTerminal(kind, session, options).catch(rethrowWithCode),
     spawn: (options) =>
       withDownloads(() => spawnWithAssets(kind.assets, options)).catch(rethrowWithCode),
     prepareDisk: (options) => diskOf(kind, options).catch(rethrowWithCode),

@@ -14,8 +14,9 @@ export const packagePages: Readonly<Record<string, string[]>> = {
 
 // The blocks of the generated API reference are signatures. tests/packages/databases runs "Databases in tests",
 // tests/packages/npm "Adding a server", and the tests of Python's port run its page and the guide to static sites.
+// tests/browser/prompt runs the element's guide.
 const elsewhere =
-  /^docs\/(reference\/api\/|guide\/(adding-a-server|databases-in|static-site)|reference\/python)/;
+  /^docs\/(reference\/api\/|guide\/(adding-a-server|databases-in|prompt|static-site)|reference\/python)/;
 
 /** The pages that follow.ts runs. */
 export const followedPages = pages.filter(
