@@ -1,10 +1,10 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { ServerSlot, type Node, type SpawnOptions } from '../index.ts';
 import { specifierOf } from '../common/package-name.ts';
+import { spawnClient } from './client-guards.ts';
 import { withDownloads } from './downloads.ts';
 import { rethrowWithCode } from './errors.ts';
 import { diskOf } from './instance.ts';
-import { launch } from './launch.ts';
 import type { ServerOptions } from './options.ts';
 import type { PromptSession } from './prompt.ts';
 import { validateOptions } from './read-options.ts';
@@ -13,7 +13,8 @@ import { runInTerminal } from './run-in-terminal.ts';
 import { runToEnd, type RunOptions, type RunResult } from './run.ts';
 import type { Server } from './server.ts';
 import { simNodeOf, type SimNode, type SimOptions } from './sim-node.ts';
-import { programOf, spawnWithAssets } from './spawn-options.ts';
+import { preloadDisks, programOf, spawnWithAssets } from './spawn-options.ts';
+import { startServer } from './start.ts';
 
 /** The functions of one kind of server. A package exports the first three. They fail with a {@link ServerError}. */
 export interface Launcher<Options extends ServerOptions> {
@@ -28,7 +29,7 @@ export interface Launcher<Options extends ServerOptions> {
   /** Runs the program to its end in the terminal of a `<backtab-prompt>`, for an interpreter. */
   readonly runInTerminal: (session: PromptSession, options: Options) => Promise<void>;
   /** Starts the program with the package's files and variables but without the recipe, for a client that it includes. */
-  readonly spawn: (options: Omit<SpawnOptions, 'program'>) => Promise<Node>;
+  readonly spawn: (options: Omit<SpawnOptions, 'program' | 'shared' | 'signal'>) => Promise<Node>;
   /** Starts a server in a private network, shuts it down, and resolves to its disk for {@link Storage.install}. */
   readonly prepareDisk: (options: {
     readonly [Key in Exclude<keyof Options, 'from'>]?: Options[Key] | undefined;
@@ -39,9 +40,13 @@ export interface Launcher<Options extends ServerOptions> {
 export function defineServer<Options extends ServerOptions>(
   kind: Kind<Options>,
 ): Launcher<Options> {
-  ServerSlot.define(specifierOf(kind.assets.name), (options) => programOf(kind, options));
+  ServerSlot.define(
+    specifierOf(kind.assets.name),
+    (options) => programOf(kind, options),
+    () => preloadDisks(kind.assets, false),
+  );
   return {
-    start: (options = {}) => launch(kind, options).catch(rethrowWithCode),
+    start: (options = {}) => startServer(kind, options).catch(rethrowWithCode),
     validate(options) {
       try {
         validateOptions(kind, options);
@@ -53,7 +58,9 @@ export function defineServer<Options extends ServerOptions>(
     run: (options) => runToEnd(kind, options).catch(rethrowWithCode),
     runInTerminal: (session, options) => runInTerminal(kind, session, options).catch(rethrowWithCode),
     spawn: (options) =>
-      withDownloads(() => spawnWithAssets(kind.assets, options)).catch(rethrowWithCode),
+      spawnClient(options, () => withDownloads(() => spawnWithAssets(kind.assets, options))).catch(
+        rethrowWithCode,
+      ),
     prepareDisk: (options) => diskOf(kind, options).catch(rethrowWithCode),
   };
 }
