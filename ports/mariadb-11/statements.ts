@@ -10,6 +10,8 @@ export interface Statement {
   readonly offset: number;
   /** Whether it is the command `source`. `sql` is then the path. */
   readonly isSource?: boolean;
+  /** Set if it has ended with `\G` at a prompt. */
+  readonly isVertical?: true;
 }
 
 /** How a script is read. */
@@ -18,6 +20,15 @@ export interface ScriptOptions {
   readonly isVerbatim?: boolean;
   /** With this, `source` is allowed. */
   readonly client?: ClientState;
+  /** For a prompt, where the end of the text does not end a statement. */
+  readonly typing?: Typing;
+}
+
+/** What the lines at a prompt have left. */
+export interface Typing {
+  /** The unfinished statement. */
+  rest: Uint8Array;
+  hasQuit: boolean;
 }
 
 /** What commands have set, which a script shares with those that it includes. */
@@ -97,13 +108,15 @@ class Splitter {
   readonly #keepsCR: boolean;
   readonly #client: ClientState;
   readonly #allowsSource: boolean;
+  readonly #typing: Typing | undefined;
   #at = 0;
   /** Where the present statement begins. Its text is `#pieces`, and then the script from `#kept` to `#at`. */
   #start: number | undefined;
   #pieces: Uint8Array[] = [];
   #kept = 0;
 
-  constructor(script: Uint8Array, mode: Mode, { isVerbatim = false, client }: ScriptOptions) {
+  constructor(script: Uint8Array, mode: Mode, { isVerbatim = false, client, typing }: ScriptOptions) {
+    this.#typing = typing;
     this.#client = client ?? newClientState();
     this.#allowsSource = client !== undefined;
     this.#script = script;
@@ -126,7 +139,11 @@ class Splitter {
       else if (QUOTES.has(byte)) this.#skipString(byte);
       else this.#at += this.#width();
     }
-    yield* this.#finish(0);
+    if (this.#typing === undefined) yield* this.#finish(0);
+    else {
+      this.#omit(script.length);
+      this.#typing.rest = binary.concatenate(this.#pieces);
+    }
   }
 
   /** Begins a statement, or runs a command that has the rest of the line and needs no delimiter. */
@@ -218,12 +235,14 @@ class Splitter {
         this.#client.delimiter = codesOf(argument);
         break;
       case 'send':
-        yield* this.#finish(0);
+        for (const each of this.#finish(0))
+ yield this.#typing && name === 'ego' ? { ...each, isVertical: true } : each;
         break;
       case 'clear':
         this.#clear();
         break;
       case 'quit':
+        if (this.#typing) this.#typing.hasQuit = true;
         this.#omit(this.#script.length);
         break;
       case 'source':

@@ -1,5 +1,5 @@
 /** A prompt with the syntax and output of redis-cli, which the packages do not contain. */
-import { bytesOf, converse, textOf, type Conversation, type PromptSession } from 'backtab/server';
+import { bytesOf, textOf, type Conversation, type PromptSession } from 'backtab/server';
 import { Interrupt, withReconnects } from '../shared/reconnects.ts';
 
 /** The server splits a line as redis-cli does, but closes the connection if its quotes do not match this. */
@@ -14,7 +14,7 @@ export async function prompt(session: PromptSession): Promise<void> {
   let database = '0';
 
   /** Resolves when the user quits. */
-  async function talk(redis: Conversation, loggedIn: () => void): Promise<void> {
+  async function talk(redis: Conversation, readLine: PromptSession['readLine']): Promise<void> {
     const reply = (isText = false): Promise<string> =>
       new Promise((resolve, reject) => {
         session.onInterrupt = () => reject(new Interrupt());
@@ -27,10 +27,9 @@ export async function prompt(session: PromptSession): Promise<void> {
     };
     if (password !== '') await ask(`AUTH ${quote(bytesOf(decodeURIComponent(password)))}`);
     if (database !== '0') await ask(`SELECT ${database}`);
-    loggedIn();
     for (let mode = ''; ; ) {
       const label = `${server.host}:${server.port}${database === '0' ? '' : `[${database}]`}`;
-      const line = (await session.readLine(`${label}${mode}> `))?.trim() ?? 'quit';
+      const line = (await readLine(`${label}${mode}> `))?.trim() ?? 'quit';
       const [command = '', argument = ''] = line.toLowerCase().split(/\s+/);
       if (command === 'quit' || command === 'exit') return;
       if (command === 'help') await session.print(HELP);
@@ -51,7 +50,7 @@ export async function prompt(session: PromptSession): Promise<void> {
     }
   }
 
-  await withReconnects(session, server, (connection, loggedIn) => converse(connection, (redis) => talk(redis, loggedIn)));
+  await withReconnects(session, server, talk);
 }
 
 /** Reads a reply of RESP 2 or 3, and formats it. */

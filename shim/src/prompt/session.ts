@@ -71,6 +71,11 @@ class Session implements PromptSession<object> {
     const stopped = new Promise((resolve) => this.signal.addEventListener('abort', resolve));
     try {
       await Promise.race([stopped, server ? this.#runPackage(server) : this.#runProgram()]);
+    } catch (error) {
+      // A client can notice the end of its server first, and that end says more.
+      const grace = new Promise((resolve) => setTimeout(resolve, EXIT_MS));
+      if (this.#lines !== undefined) await Promise.race([stopped, grace]);
+      if (!this.signal.aborted) throw error;
     } finally {
       this.#ending.abort();
       await this.#attached;

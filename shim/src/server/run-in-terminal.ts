@@ -12,7 +12,8 @@ export async function runInTerminal<Options extends ServerOptions>(
   session: PromptSession,
   options: ServerOptions,
 ): Promise<void> {
-  const { from } = options;
+  const { from, shared } = options;
+  if (shared === true) throw new TypeError('an interpreter has only one terminal; remove the option shared');
   const { plan, slot } = await new Loading(kind.assets, options).run((loading) => {
     const opening = from === undefined ? undefined : openSnapshot(kind.assets, from, ['options', 'from']);
     // A page has no host directories, so there will be no lock to release.

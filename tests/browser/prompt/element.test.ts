@@ -114,7 +114,8 @@ test('elements and tabs share a server only by its disk or name', longOnly, asyn
   await other.click('start');
   await other.sees('(integer) 3');
   await open('');
-  await other.ask('PING\nINCR n', '(integer) 4');
+  await other.sees(/have ended.*\n\S+>$/);
+  await other.ask('INCR n', '(integer) 4');
   await tab.close();
 });
 
