@@ -192,7 +192,7 @@ export class Client implements Session {
   }
 
   /** Resolves to the last answer that has columns. @throws MariaDBError */
-  async execute(sql: string | Uint8Array): Promise<Answer | undefined> {
+  async execute(sql: string | Uint8Array, onAnswer?: (answer: Answer) => void): Promise<Answer | undefined> {
     // The server answers a statement that is too long before it has all of it, and closes the connection.
     const sending = this.#command(COM_QUERY, sql).catch(() => undefined);
     let table: Answer | undefined;
@@ -200,6 +200,7 @@ export class Client implements Session {
       const first = await this.#receive();
       const answer = first[0] === OK ? this.#noteStatus(first) : (table = await this.#table());
       if (answer.columns || !this.answer?.columns) this.answer = answer;
+      onAnswer?.(answer);
     } while (this.#status & MORE_RESULTS);
     await sending;
     return table;

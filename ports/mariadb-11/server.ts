@@ -59,3 +59,5 @@ export function validate(options: object): void {
 export function simNode(options: Omit<SimOptions<MariaDBOptions>, 'init'> = {}): Promise<SimNode> {
   return mariadb.simNode(options);
 }
+
+export { prompt } from './prompt.ts';

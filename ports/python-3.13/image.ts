@@ -1,6 +1,6 @@
 /** Packs installed packages and their bytecode into an image. */
 import { packTar } from 'modern-tar';
-import { makeImage } from 'backtab';
+import { binary } from 'backtab/server';
 
 /**
  * Compiles all modules below a directory. An image is read-only, so its bytecode needs no check. Like pip, this
@@ -28,6 +28,6 @@ export async function imageOf(
       const mode = type === 'directory' || name.startsWith('bin/') ? 0o755 : 0o644;
       return { header: { name, type, mode, size: body.length, mtime: MODIFIED }, body };
     });
-  const image = await makeImage(new Uint8Array(await packTar(entries)));
+  const image = await binary.makeImage(new Uint8Array(await packTar(entries)));
   return new Uint8Array(await image.arrayBuffer());
 }

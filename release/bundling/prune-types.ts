@@ -98,12 +98,13 @@ function parse(text: string, file: string): Statement[] {
     const role = starVerb === 'import' ? 'local' : 'exported';
     return [{ text, [role]: alias, words: [], imports: [[source, ALL]] }];
   }
+  const words = code.match(/[\w$]+/g) ?? [];
+  if (code.startsWith('declare global ')) return [{ text, exported: ALL, words, imports: [] }];
   const [, isExported, name] = DECLARATION.exec(code) ?? [];
   if (name === undefined)
     throw new Error(`${file} has a statement that cannot be pruned: ${code.split('\n')[0]}`);
   const imports = [...code.matchAll(/import\(['"](.*?)['"]\)(?:\.([\w$]+))?/g)].map(
     ([, specifier = '', member = ALL]) => [specifier, member] as const,
   );
-  const words = code.match(/[\w$]+/g) ?? [];
   return [{ text, local: name, exported: isExported && name, words, imports }];
 }

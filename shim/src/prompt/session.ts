@@ -62,7 +62,7 @@ class Session implements PromptSession<object> {
   constructor(settings: Settings, owner: Owner) {
     [this.#settings, this.#owner, this.options] = [settings, owner, settings.options];
     this.signal = AbortSignal.any([owner.signal, this.#ending.signal]);
-    this.#isNamed = (this.options['disk'] ?? this.options['name']) !== undefined;
+    this.#isNamed = ['disk', 'name', 'shared'].some((key) => Boolean(this.options[key]));
     this.input = owner.isReturn && this.#isNamed ? '' : settings.input;
   }
 

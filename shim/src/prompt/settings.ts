@@ -7,7 +7,7 @@ import { wordsOf } from './words.ts';
 const plainOptions = ['program', 'disk', 'name', 'network'];
 
 /** The attributes that say what runs. */
-export const settingAttributes = [...plainOptions, 'server', 'args', 'init', 'options'];
+export const settingAttributes = [...plainOptions, 'server', 'args', 'init', 'shared', 'options'];
 
 /** What one session runs. */
 export interface Settings {
@@ -41,6 +41,7 @@ export function settingsOf(element: Element, more: unknown): Settings {
   const attribute = (name: string): string | undefined => element.getAttribute(name)?.trim();
   const options = { ...objectOf(attribute('options')), ...objectOf(more) };
   for (const name of plainOptions) if (element.hasAttribute(name)) options[name] = attribute(name);
+  if (element.hasAttribute('shared')) options['shared'] = true;
   const [server, args, init] = [attribute('server') || undefined, ...['args', 'init'].map(attribute)];
   if (Boolean(server) === Boolean(options['program']))
     throw new Error(

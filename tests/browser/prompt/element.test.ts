@@ -154,7 +154,7 @@ test('errors name their cause, and Start tries again', longOnly, async () => {
 test('a package without a prompt gets lines on its port', longOnly, async () => {
   writeFileSync(join(project.directory, 'plain.js'), "export { start } from './node_modules/@backtab/redis/index.js';");
   await open('<backtab-prompt server="plain.js" autostart>PING</backtab-prompt>');
-  await reader.sees(/Ready to accept[^]*PING\n\+PONG/);
+  await reader.sees(/Redis is starting[^]*PING\n\+PONG/);
 });
 
 test('a program gets its arguments and input, and its streams stay in order', longOnly, async () => {

@@ -44,7 +44,10 @@ export class Reader {
 
   /** Pastes lines into the focused terminal, presses Enter, and waits for an answer. */
   async ask(lines: string, answer: string | RegExp): Promise<string> {
-    await this.#page.keyboard.sendCharacter(lines.replaceAll('\n', '\r'));
+    await this.#page.evaluate((text) => {
+      const paste = Object.assign(new Event('paste'), { clipboardData: { getData: () => text } });
+      document.activeElement?.shadowRoot?.activeElement?.dispatchEvent(paste);
+    }, lines);
     await this.#page.keyboard.press('Enter');
     return await this.sees(answer);
   }
