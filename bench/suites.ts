@@ -9,6 +9,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   mariadb: 'mariadb/main.ts',
   servers: 'servers/main.ts',
   queries: 'queries/main.ts',
+  takeover: 'takeover/main.ts',
   processes: 'processes/main.ts',
   bulk: 'bulk/main.ts',
   threads: 'threads/main.ts',
