@@ -32,7 +32,7 @@ const STYLES = `
   border-bottom: 1px solid var(--line);
   background: var(--tint);
 }
-#status { flex: 1; }
+#controls { margin-left: auto; }
 #controls, label { display: flex; gap: 8px; align-items: center; white-space: nowrap; }
 input { margin: 0 -3px 0 0; }
 button {

@@ -123,6 +123,7 @@ test('after Back it runs again, and repeats no input on stored data', longOnly, 
   await open(redis('disk=back', 'INCR n'));
   await reader.click('start');
   await reader.sees('(integer) 1');
+  await page.keyboard.type('half a line');
   // A browser may decline to keep a page, and these are the events if it does keep it.
   await page.evaluate(`for (const type of ['pagehide', 'pageshow'])
     dispatchEvent(new PageTransitionEvent(type, { persisted: true }))`);

@@ -77,8 +77,12 @@ export class ProgramTerminal {
   disconnect(): void {
     this.#input = undefined;
     this.#typeAhead.close();
+    // A killed editor has left its own screen and modes behind.
+    if (this.#rawOffset !== Infinity) void this.screen.write('\x1b[?1047;1000l\x1b[!p');
     this.#rawOffset = Infinity;
     this.screen.setRaw(undefined);
+    // Half a line must not become the start of the next program's input.
+    this.screen.type('\x03');
   }
 
   /** Connects a node. Resolves when it has ended, and all its output is shown. */
