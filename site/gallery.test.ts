@@ -120,7 +120,10 @@ test('lines before and after the switch to raw mode begin where they do on Linux
 
 test('the scroll bar of a terminal covers no column', async () => {
   await page.waitForSelector('>>> .xterm-screen');
-  const text = await page.$eval('>>> .xterm-screen', (screen) => screen.getBoundingClientRect().right);
+  const text = await page.$eval(
+    '>>> .xterm-screen',
+    (screen) => screen.getBoundingClientRect().right,
+  );
   const bar = await page.$eval(
     '>>> .xterm .scrollbar.vertical',
     (it) => it.getBoundingClientRect().left,

@@ -22,7 +22,8 @@ export async function prompt(session: PromptSession): Promise<void> {
       textOf((await client.query(`SELECT ${expression} AS it LIMIT 1`))?.[0]?.['it'] ?? '');
     const kill = `KILL QUERY ${await valueOf('CONNECTION_ID()')}`;
     const typing: Typing = { rest: new Uint8Array(0), hasQuit: false };
-    const label = (): string => (typing.rest.length > 0 ? '    -> ' : `MariaDB [${database || '(none)'}]> `);
+    const label = (): string =>
+      typing.rest.length > 0 ? '    -> ' : `MariaDB [${database || '(none)'}]> `;
 
     function* split(line: string): Generator<Statement> {
       const script = binary.concatenate([typing.rest, bytesOf(`${line}\n`)]);
@@ -39,7 +40,10 @@ export async function prompt(session: PromptSession): Promise<void> {
       if (isSource) return 'ERROR: this prompt has no files; paste the script\n';
       let text = '';
       try {
-        await client.execute(sql, (answer) => (text += format(answer, client.warningCount, isVertical)));
+        await client.execute(
+          sql,
+          (answer) => (text += format(answer, client.warningCount, isVertical)),
+        );
         const changes = /^use\b|\bdrop\s+(database|schema)\b/i.exec(textOf(sql));
         if (changes !== null) database = await valueOf('DATABASE()');
         return changes !== null && changes[1] === undefined ? 'Database changed\n' : text;
@@ -67,7 +71,8 @@ export async function prompt(session: PromptSession): Promise<void> {
   });
 }
 
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 function format(answer: Answer, warningCount: number, isVertical: boolean): string {
   const { columns, rows = [], affectedRows = 0, info = '' } = answer;
@@ -76,7 +81,13 @@ function format(answer: Answer, warningCount: number, isVertical: boolean): stri
     return `Query OK, ${counted(affectedRows, 'row')} affected${warnings}\n${info && `${info}\n`}\n`;
   if (rows.length === 0) return `Empty set${warnings}\n\n`;
   const [names, cells] = [columns.map(({ name }) => name), rows.map((row) => row.map(cellOf))];
-  const lines = isVertical ? recordsOf(names, cells) : tableOf(names, cells, columns.map(({ type }) => NUMBERS.has(type)));
+  const lines = isVertical
+    ? recordsOf(names, cells)
+    : tableOf(
+        names,
+        cells,
+        columns.map(({ type }) => NUMBERS.has(type)),
+      );
   return `${lines.join('\n')}\n${counted(rows.length, 'row')} in set${warnings}\n\n`;
 }
 
@@ -88,7 +99,10 @@ function cellOf(value: Row[string]): string {
 
 /** Marks take no column, and East Asian characters two. */
 const widthOf = (text: string): number =>
-  text.replaceAll(/\p{Mn}/gu, '').replaceAll(/[\u2e80-\ua4cf\uac00-\ud7a3\uff01-\uff60]/g, '..').replaceAll(/./gu, '.').length;
+  text
+    .replaceAll(/\p{Mn}/gu, '')
+    .replaceAll(/[\u2e80-\ua4cf\uac00-\ud7a3\uff01-\uff60]/g, '..')
+    .replaceAll(/./gu, '.').length;
 
 function tableOf(names: string[], rows: string[][], isNumber: boolean[]): string[] {
   const widths = names.map((name, index) =>

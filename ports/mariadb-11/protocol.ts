@@ -192,7 +192,10 @@ export class Client implements Session {
   }
 
   /** Resolves to the last answer that has columns. @throws MariaDBError */
-  async execute(sql: string | Uint8Array, onAnswer?: (answer: Answer) => void): Promise<Answer | undefined> {
+  async execute(
+    sql: string | Uint8Array,
+    onAnswer?: (answer: Answer) => void,
+  ): Promise<Answer | undefined> {
     // The server answers a statement that is too long before it has all of it, and closes the connection.
     const sending = this.#command(COM_QUERY, sql).catch(() => undefined);
     let table: Answer | undefined;

@@ -11,7 +11,7 @@ export interface Statement {
   /** Whether it is the command `source`. `sql` is then the path. */
   readonly isSource?: boolean;
   /** Set if it has ended with `\G` at a prompt. */
-  readonly isVertical?: true;
+  readonly isVertical?: boolean;
 }
 
 /** How a script is read. */
@@ -115,7 +115,11 @@ class Splitter {
   #pieces: Uint8Array[] = [];
   #kept = 0;
 
-  constructor(script: Uint8Array, mode: Mode, { isVerbatim = false, client, typing }: ScriptOptions) {
+  constructor(
+    script: Uint8Array,
+    mode: Mode,
+    { isVerbatim = false, client, typing }: ScriptOptions,
+  ) {
     this.#typing = typing;
     this.#client = client ?? newClientState();
     this.#allowsSource = client !== undefined;
@@ -236,7 +240,7 @@ class Splitter {
         break;
       case 'send':
         for (const each of this.#finish(0))
- yield this.#typing && name === 'ego' ? { ...each, isVertical: true } : each;
+          yield this.#typing && name === 'ego' ? { ...each, isVertical: true } : each;
         break;
       case 'clear':
         this.#clear();

@@ -124,7 +124,8 @@ export function start(options: PythonOptions): Promise<Server> {
 /** Runs the interactive interpreter for `<backtab-prompt>`, or the program that the options name. */
 export function prompt(session: PromptSession<PythonOptions>): Promise<void> {
   // A block at the end of the input runs only after an empty line.
-  if (/(\n[ \t]|(^|\n)(for|while|if|with|def|class|else|except)\b).*$/.test(session.input)) session.input += '\n';
+  if (/(\n[ \t]|(^|\n)(for|while|if|with|def|class|else|except)\b).*$/.test(session.input))
+    session.input += '\n';
   // The newer prompt needs curses.
   const env = { PYTHON_BASIC_REPL: '1', ...session.options.env };
   return launcher.runInTerminal(session, { ...session.options, env });

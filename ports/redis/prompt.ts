@@ -27,7 +27,7 @@ export async function prompt(session: PromptSession): Promise<void> {
     };
     if (password !== '') await ask(`AUTH ${quote(bytesOf(decodeURIComponent(password)))}`);
     if (database !== '0') await ask(`SELECT ${database}`);
-    for (let mode = ''; ; ) {
+    for (let mode = ''; ;) {
       const label = `${server.host}:${server.port}${database === '0' ? '' : `[${database}]`}`;
       const line = (await readLine(`${label}${mode}> `))?.trim() ?? 'quit';
       const [command = '', argument = ''] = line.toLowerCase().split(/\s+/);

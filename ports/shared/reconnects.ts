@@ -18,7 +18,10 @@ export async function withReconnects(
   let typing: Promise<string | undefined> | undefined;
   while (!session.signal.aborted) {
     const connection = await server.connect();
-    const { readable, writable } = new TransformStream<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>>();
+    const { readable, writable } = new TransformStream<
+      Uint8Array<ArrayBuffer>,
+      Uint8Array<ArrayBuffer>
+    >();
     const lost = connection.readable.pipeTo(writable).then(() => {
       throw new Error('the server closed it');
     });

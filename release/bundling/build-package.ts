@@ -132,7 +132,8 @@ const nodeRuntime = await Promise.all([
 writeRequireEntry('shim/dist');
 writeRequireEntry('shim/dist', 'server-');
 // A pre-bundled layer would contain a second copy of the runtime.
-for (const page of ['index.js', 'server.js', 'stack.js', 'prompt.js']) writeDevelopmentEntry('shim/dist', page);
+for (const page of ['index.js', 'server.js', 'stack.js', 'prompt.js'])
+  writeDevelopmentEntry('shim/dist', page);
 // Every node downloads and parses it. Names stay, for stack traces.
 const compact = { minifyWhitespace: true, lineLimit: 200 };
 const worker = await buildWorker('shim/dist', { ...compact, sourcemap: true, forNode: true });
@@ -143,7 +144,10 @@ writeFileSync(
 );
 const serviceWorker = await buildServiceWorker('shim/dist');
 const prompt = await buildPrompt('shim/dist');
-writeNotices([runtime, layers, prompt, ...nodeRuntime, ...worker, serviceWorker], 'shim/dist/LICENSES.txt');
+writeNotices(
+  [runtime, layers, prompt, ...nodeRuntime, ...worker, serviceWorker],
+  'shim/dist/LICENSES.txt',
+);
 
 const tsc = ['node_modules/typescript/bin/tsc', '-p', 'shim'];
 const { status } = spawnSync(process.execPath, tsc, { stdio: 'inherit' });

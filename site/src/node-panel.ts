@@ -26,7 +26,7 @@ type State = 'starting' | 'running' | 'ended';
 export class NodePanel {
   readonly element: HTMLElement;
   readonly #options: NodePanelOptions;
-  readonly #terminal: ProgramTerminal;
+  readonly #terminal: InstanceType<typeof ProgramTerminal>;
   readonly #part: (name: string) => HTMLElement;
   readonly #buttons: Readonly<Record<'start' | 'stop' | 'kill', HTMLButtonElement>>;
   /** Settles when the node that runs has ended and is shown so; absent while none runs. */

@@ -2,5 +2,3 @@
 import { loadTerminals } from '../../shim/src/tool.ts';
 
 export const { describeExit, LineTerminal, ProgramTerminal } = await loadTerminals();
-export type LineTerminal = InstanceType<typeof LineTerminal>;
-export type ProgramTerminal = InstanceType<typeof ProgramTerminal>;

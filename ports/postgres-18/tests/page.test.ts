@@ -25,7 +25,8 @@ test('the steps make one psql wait for the other, and the result survives a relo
     await shows(page, bob, 'bob=#');
   };
   const step = (number: number) => page.locator(`#steps li:nth-child(${number}) button`).click();
-  const textOf = (node: string) => page.$eval(node, (it) => it.shadowRoot?.querySelector('div')?.innerText ?? '');
+  const textOf = (node: string) =>
+    page.$eval(node, (it) => it.shadowRoot?.querySelector('div')?.innerText ?? '');
 
   await start();
   await step(1);

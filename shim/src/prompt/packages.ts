@@ -21,7 +21,7 @@ const failures = new Map<string, number>();
 /** @throws Error with the cause and the remedy. */
 export async function importPackage(server: string, own: Settings['load']): Promise<PromptPackage> {
   const module = await (own?.().catch(async (cause: unknown) => {
- throw await importFailure(server, 'check the connection, and reload the page', cause);
+    throw await importFailure(server, 'check the connection, and reload the page', cause);
   }) ?? importUnregistered(server));
   // cast: its servers are those of `backtab/server`.
   return asPackage(module, server) as PromptPackage;

@@ -161,7 +161,9 @@ class Session implements PromptSession<object> {
     // cast: `spawn` validates them.
     const options = this.options as unknown as SpawnOptions;
     // JSON has no bytes.
-    const files = Object.entries(options.files ?? {}).map(([path, data]) => [path, bytesOf(data)] as const);
+    const files = Object.entries(options.files ?? {}).map(
+      ([path, data]) => [path, bytesOf(data)] as const,
+    );
     const node = spawn({
       ...options,
       files: Object.fromEntries(files),

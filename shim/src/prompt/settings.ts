@@ -42,7 +42,10 @@ export function settingsOf(element: Element, more: unknown): Settings {
   const options = { ...objectOf(attribute('options')), ...objectOf(more) };
   for (const name of plainOptions) if (element.hasAttribute(name)) options[name] = attribute(name);
   if (element.hasAttribute('shared')) options['shared'] = true;
-  const [server, args, init] = [attribute('server') || undefined, ...['args', 'init'].map(attribute)];
+  const [server, args, init] = [
+    attribute('server') || undefined,
+    ...['args', 'init'].map(attribute),
+  ];
   if (Boolean(server) === Boolean(options['program']))
     throw new Error(
       'the element needs either a server, such as server="postgres-18", or a program, such as program="app.wasm"',
@@ -89,7 +92,10 @@ function textOf(node: Node): string {
 }
 
 function dedent(text: string): string {
-  const lines = text.trimEnd().replace(/^\s*\n/, '').split(/\r\n?|\n/);
+  const lines = text
+    .trimEnd()
+    .replace(/^\s*\n/, '')
+    .split(/\r\n?|\n/);
   const indents = lines.map((line) => line.search(/\S/)).filter((indent) => indent >= 0);
   const common = Math.min(...indents);
   return lines.map((line) => line.slice(common)).join('\n');

@@ -18,7 +18,7 @@ export async function socketPrompt(session: PromptSession<object>): Promise<void
     void readable.pipeTo(new WritableStream({ write })).catch(complain).finally(close);
     return writable.getWriter();
   };
-  for (let line; (line = await session.readLine('')) !== undefined; ) {
+  for (let line; (line = await session.readLine('')) !== undefined;) {
     // A web server closes connections, so the next line opens another.
     writer ??= await connect();
     await writer.write(new TextEncoder().encode(`${line}\r\n`)).catch(complain);

@@ -24,7 +24,9 @@ export async function importServerModule(): Promise<unknown> {
   if (named !== undefined) return await load(named);
   if (runtime === undefined) {
     // cast: `<backtab-prompt>` sets it, since its page needs no import map.
-    const provided = Reflect.get(globalThis, Symbol.for('backtab.server')) as (() => Promise<unknown>) | undefined;
+    const provided = Reflect.get(globalThis, Symbol.for('backtab.server')) as
+      | (() => Promise<unknown>)
+      | undefined;
     if (provided !== undefined) return await provided();
     throw new Error(
       'cannot find the runtime: add "backtab" to the import map of the page, with the URL of its shim/dist/index.js',

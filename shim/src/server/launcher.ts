@@ -56,7 +56,8 @@ export function defineServer<Options extends ServerOptions>(
     },
     simNode: (options = {}) => withDownloads(() => simNodeOf(kind, options)).catch(rethrowWithCode),
     run: (options) => runToEnd(kind, options).catch(rethrowWithCode),
-    runInTerminal: (session, options) => runInTerminal(kind, session, options).catch(rethrowWithCode),
+    runInTerminal: (session, options) =>
+      runInTerminal(kind, session, options).catch(rethrowWithCode),
     spawn: (options) =>
       spawnClient(options, () => withDownloads(() => spawnWithAssets(kind.assets, options))).catch(
         rethrowWithCode,

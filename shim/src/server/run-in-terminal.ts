@@ -13,16 +13,20 @@ export async function runInTerminal<Options extends ServerOptions>(
   options: ServerOptions,
 ): Promise<void> {
   const { from, shared } = options;
-  if (shared === true) throw new TypeError('an interpreter has only one terminal; remove the option shared');
+  if (shared === true)
+    throw new TypeError('an interpreter has only one terminal; remove the option shared');
   const { plan, slot } = await new Loading(kind.assets, options).run((loading) => {
-    const opening = from === undefined ? undefined : openSnapshot(kind.assets, from, ['options', 'from']);
+    const opening =
+      from === undefined ? undefined : openSnapshot(kind.assets, from, ['options', 'from']);
     // A page has no host directories, so there will be no lock to release.
     return firstStart(kind, options, { locks: new DirectoryLocks(), loading }, opening);
   }, session.signal);
   try {
     await session.print(plan.storage.warnings);
     const spawnOptions = { ...plan.spawnOptions, terminal: true };
-    await session.attach(slot.spawn(spawnOptions, plan.storage.frozen, 0, plan.recipe.keepsCheckpoints));
+    await session.attach(
+      slot.spawn(spawnOptions, plan.storage.frozen, 0, plan.recipe.keepsCheckpoints),
+    );
   } finally {
     await slot.close();
   }

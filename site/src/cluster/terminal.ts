@@ -8,7 +8,7 @@ import { CLIENT_PORT, CLIENT_PROGRAM } from './session.ts';
 /** A terminal with the C++ client in it, which speaks to one node of the cluster as redis-cli does. */
 export class ClientTerminal {
   readonly #network: string;
-  readonly #terminal: LineTerminal;
+  readonly #terminal: InstanceType<typeof LineTerminal>;
   readonly #nodes: HTMLElement;
   #node = 0;
   /** Whether a person has chosen a node or said something. */

@@ -16,8 +16,8 @@ export function enableSteps(node: string, prompt: PromptElement): void {
   for (const button of buttons.filter(({ dataset }) => dataset['node'] === node)) {
     button.disabled = false;
     button.onclick = () => {
-prompt.enter(button.textContent.trim().replaceAll(/\s+/g, ' '));
-prompt.focus();
-};
+      prompt.enter(button.textContent.trim().replaceAll(/\s+/g, ' '));
+      prompt.focus();
+    };
   }
 }

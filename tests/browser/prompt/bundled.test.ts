@@ -54,7 +54,13 @@ test('a build of Vite', async () => {
 
 test('a build of webpack', async () => {
   const output = { path: join(cwd, 'webpack'), publicPath: '/' };
-  const config = { mode: 'production', entry: './main.mjs', output, optimization: { minimize: false }, performance: false };
+  const config = {
+    mode: 'production',
+    entry: './main.mjs',
+    output,
+    optimization: { minimize: false },
+    performance: false,
+  };
   const script = `require('webpack')(${JSON.stringify(config)}, (error, stats) => {
     if (error || stats.hasErrors() || stats.hasWarnings()) throw error ?? new Error(stats.toString());
   });`;

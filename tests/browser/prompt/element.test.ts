@@ -8,6 +8,7 @@ import { assumption } from '../../support/assumption.ts';
 import { startFreshBrowser } from '../../support/browser.ts';
 import { drivers, runOk } from '../../support/sdk.ts';
 import { browserSetting, longOnly } from '../../support/settings.ts';
+import { becomes } from '../../support/until.ts';
 import { StaticHost } from '../hosting/static-host.ts';
 import { pageWith, Reader } from './reader.ts';
 
@@ -19,7 +20,11 @@ const fresh = await startFreshBrowser(browserSetting());
 const page = await fresh.browser.newPage();
 const reader = new Reader(page);
 const uncaught: unknown[] = [];
-page.on('pageerror', (error) => /Content-Security-Policy/.test(String(error)) || uncaught.push(error));
+// Firefox also reports the styles and files that it has blocked.
+page.on(
+  'pageerror',
+  (error) => /blocked/i.test(String(error)) || uncaught.push(error),
+);
 after(async () => {
   await fresh.close();
   for (const each of [site, cdn, project]) each[Symbol.dispose]();
@@ -38,7 +43,11 @@ const redis = (attributes = '', text = ''): string =>
   `<backtab-prompt server="redis" ${attributes}>${text}</backtab-prompt>`;
 
 const styleOf = (selector: string, property: string): Promise<string> =>
-  page.$eval(`>>> ${selector}`, (it, name) => getComputedStyle(it).getPropertyValue(name), property);
+  page.$eval(
+    `>>> ${selector}`,
+    (it, name) => getComputedStyle(it).getPropertyValue(name),
+    property,
+  );
 
 const hasNoNodes = (): Promise<unknown> =>
   page.waitForFunction(
@@ -53,35 +62,48 @@ test('one file loads before Start, and then the text is typed, under a strict po
   const policy = `default-src 'self' ${cdn.origin} 'wasm-unsafe-eval'; worker-src blob:`;
   site.intercept = (_, response) => response.setHeader('content-security-policy', policy);
   await open(redis('', '<script type="text/plain">\n  SET a "<b>é &lt;"\n  GET\ta\n</script>'));
-  assert.equal(await page.$eval('>>> #preview', (it) => it.textContent), 'SET a "<b>é &lt;"\nGET\ta');
+  assert.equal(
+    await page.$eval('>>> #preview', (it) => it.textContent),
+    'SET a "<b>é &lt;"\nGET\ta',
+  );
   assert.deepEqual(requests, ['/node_modules/backtab/shim/dist/prompt.js']);
   for (const key of ['Tab', 'Tab', 'Enter'] as const) await page.keyboard.press(key);
   await reader.sees(/> SET a "<b>é &lt;"\nOK\n\S+> GET +a\n"<b>\\xc3\\xa9 &lt;"\n\S+>$/);
 
-  await page.evaluate(`keys = ''; onkeydown = onkeypress = onkeyup = (event) => { keys += event.key; }`);
+  await page.evaluate(
+    `keys = ''; onkeydown = onkeypress = onkeyup = (event) => { keys += event.key; }`,
+  );
   await page.keyboard.type('ECHO /s?\n');
   await reader.sees('"/s?"');
   assert.equal(await page.evaluate('keys'), '');
 
-  const claim = assumption('xterm.js has these classes and styles', 'shim/src/prompt/terminal/appearance.ts');
+  const claim = assumption(
+    'xterm.js has these classes and styles',
+    'shim/src/prompt/terminal/appearance.ts',
+  );
   assert.match(await styleOf('.xterm-rows', 'font-family'), /monospace/, claim);
-  assert.equal(await styleOf('.xterm-scrollable-element', 'background-color'), 'rgba(0, 0, 0, 0)', claim);
+  assert.equal(
+    await styleOf('.xterm-scrollable-element', 'background-color'),
+    'rgba(0, 0, 0, 0)',
+    claim,
+  );
   assert.equal(await styleOf('.xterm-rows', 'color'), 'rgb(28, 33, 40)');
   await page.evaluate(`document.body.style.color = '#eee'`);
-  const rows = await page.$('>>> .xterm-rows');
-  await page.waitForFunction((it) => it && getComputedStyle(it).color === 'rgb(221, 227, 234)', {}, rows);
+  await becomes(() => styleOf('.xterm-rows', 'color'), 'rgb(221, 227, 234)');
 
   await reader.press('Shift', 'Tab');
   assert.equal(await page.evaluate('document.activeElement.shadowRoot.activeElement.id'), 'start');
-  await reader.click('reader');
-  await page.waitForSelector('>>> .xterm-accessibility');
+  await page.click('>>> #reader');
+  assert.ok(await page.$('>>> .xterm-accessibility'));
 });
 
 test('a move keeps the session, and a removal or another attribute ends it', longOnly, async () => {
   await open(`<main style="height: 3000px"></main>${redis('autostart', 'INCR n')}`);
   await reader.sees('(integer) 1');
   assert.deepEqual(await page.evaluate('[scrollY, document.activeElement.localName]'), [0, 'body']);
-  await page.evaluate(`it = document.querySelector('backtab-prompt'); document.body.prepend(it); it.enter('INCR n')`);
+  await page.evaluate(
+    `it = document.querySelector('backtab-prompt'); document.body.prepend(it); it.enter('INCR n')`,
+  );
   await reader.sees('(integer) 2');
   await page.evaluate('it.remove()');
   await hasNoNodes();
@@ -103,8 +125,14 @@ test('a move keeps the session, and a removal or another attribute ends it', lon
 });
 
 test('elements and tabs share a server only by its disk or name', longOnly, async () => {
-  await open(redis('disk=kept', 'INCR n') + redis('id=same disk=kept', 'INCR n') + redis('id=own', 'INCR n'));
-  for (const [selector, count] of [['backtab-prompt', 1], ['#same', 2], ['#own', 1]] as const) {
+  await open(
+    redis('disk=kept', 'INCR n') + redis('id=same disk=kept', 'INCR n') + redis('id=own', 'INCR n'),
+  );
+  for (const [selector, count] of [
+    ['backtab-prompt', 1],
+    ['#same', 2],
+    ['#own', 1],
+  ] as const) {
     await new Reader(page, selector).click('start');
     await new Reader(page, selector).sees(`(integer) ${count}`);
   }
@@ -153,24 +181,31 @@ test('errors name their cause, and Start tries again', longOnly, async () => {
 });
 
 test('a package without a prompt gets lines on its port', longOnly, async () => {
-  writeFileSync(join(project.directory, 'plain.js'), "export { start } from './node_modules/@backtab/redis/index.js';");
+  writeFileSync(
+    join(project.directory, 'plain.js'),
+    "export { start } from './node_modules/@backtab/redis/index.js';",
+  );
   await open('<backtab-prompt server="plain.js" autostart>PING</backtab-prompt>');
   await reader.sees(/Redis is starting[^]*PING\n\+PONG/);
 });
 
-test('a program gets its arguments and input, and its streams stay in order', longOnly, async () => {
-  const source = `#include <stdio.h>
+test(
+  'a program gets its arguments and input, and its streams stay in order',
+  longOnly,
+  async () => {
+    const source = `#include <stdio.h>
     int main(int count, char** words) {
       for (int last; fputs(words[1], stderr), scanf("%d", &last) == 1;)
         for (int i = 1; i <= last; ++i) printf("line %d\\n", i);
       return 3;
     }`;
-  writeFileSync(join(project.directory, 'count.c'), source);
-  await runOk(drivers.cc, ['count.c', '-o', 'count.wasm'], { cwd: project.directory });
-  await open(`<backtab-prompt program="count.wasm" args="'how many? '">1\n2</backtab-prompt>`);
-  await reader.click('start');
-  await reader.sees('how many? 1\nline 1\nhow many? 2\nline 1\nline 2\nhow many?');
-  await reader.ask('20000', /line 20000\nhow many\?$/);
-  await reader.press('Control', 'd');
-  await reader.sees(/^ended[^]*exited with status 3/);
-});
+    writeFileSync(join(project.directory, 'count.c'), source);
+    await runOk(drivers.cc, ['count.c', '-o', 'count.wasm'], { cwd: project.directory });
+    await open(`<backtab-prompt program="count.wasm" args="'how many? '">1\n2</backtab-prompt>`);
+    await reader.click('start');
+    await reader.sees('how many? 1\nline 1\nhow many? 2\nline 1\nline 2\nhow many?');
+    await reader.ask('20000', /line 20000\nhow many\?$/);
+    await reader.press('Control', 'd');
+    await reader.sees(/^ended[^]*exited with status 3/);
+  },
+);

@@ -20,7 +20,10 @@ after(async () => {
 
 async function start(server: string, text: string, attributes = ''): Promise<void> {
   await project.install(server);
-  site.page = text === guideHtml ? text : pageWith(`<backtab-prompt server="${server}" ${attributes}>${text}</backtab-prompt>`);
+  site.page =
+    text === guideHtml
+      ? text
+      : pageWith(`<backtab-prompt server="${server}" ${attributes}>${text}</backtab-prompt>`);
   await page.goto(site.origin);
   await reader.click('start');
 }
@@ -35,7 +38,10 @@ async function interrupt(effect: string | RegExp): Promise<void> {
 test('PostgreSQL has psql, as in the guide', async () => {
   await start('postgres-18', guideHtml);
   await reader.sees(/postgres=# SELECT 6 \* 7 AS answer;\n answer *\n-+\n +42\n[^]*=#$/);
-  await reader.ask('BEGIN;\nCREATE TABLE größe (\nid int);\n\\dt', /postgres\(\*# id int[^]*\| größe \|/);
+  await reader.ask(
+    'BEGIN;\nCREATE TABLE größe (\nid int);\n\\dt',
+    /postgres\(\*# id int[^]*\| größe \|/,
+  );
   await reader.ask('SELECT pg_sleep(999);', '(999);');
   await interrupt('canceling statement');
   await reader.ask('\\q', /^ended/);
@@ -43,10 +49,17 @@ test('PostgreSQL has psql, as in the guide', async () => {
 
 test('MariaDB keeps one session, and splits statements as its client does', async () => {
   writeFileSync(join(project.directory, 'init.sql'), 'CREATE TABLE t (id INT, s TEXT);');
-  await start('mariadb-11', "INSERT t VALUES (1, 'a;\nb'), (20, NULL); SET @n = 7;", 'init="init.sql"');
+  await start(
+    'mariadb-11',
+    "INSERT t VALUES (1, 'a;\nb'), (20, NULL); SET @n = 7;",
+    'init="init.sql"',
+  );
   await reader.sees(/-> b'.*\nQuery OK, 2 rows affected[^]*\]>$/);
   await reader.ask('SELECT id, s, id, @n FROM t WHERE id > 1;', '| 20 | NULL | 20 |  7 |');
-  await reader.ask('DELIMITER //\nCREATE PROCEDURE p() BEGIN SELECT 11;\nSELECT 22; END//\nDELIMITER ;\nCALL p();', /\| 11 \|[^]*\| 22 \|/);
+  await reader.ask(
+    'DELIMITER //\nCREATE PROCEDURE p() BEGIN SELECT 11;\nSELECT 22; END//\nDELIMITER ;\nCALL p();',
+    /\| 11 \|[^]*\| 22 \|/,
+  );
   await reader.ask("SELECT x'00ff' AS bytes\\G", 'bytes: 0x00FF');
   await reader.ask('SELEC 1;', 'ERROR 1064');
   await reader.ask('use mysql', 'MariaDB [mysql]>');
@@ -56,7 +69,11 @@ test('MariaDB keeps one session, and splits statements as its client does', asyn
 });
 
 test('Valkey answers as valkey-cli does', async () => {
-  await start('valkey-9', 'SELECT 2\nMULTI\nRPUSH l a "b c"\nLRANGE l 0 -1\nGET x\nEXEC', `options='{"password": "a b%"}'`);
+  await start(
+    'valkey-9',
+    'SELECT 2\nMULTI\nRPUSH l a "b c"\nLRANGE l 0 -1\nGET x\nEXEC',
+    `options='{"password": "a b%"}'`,
+  );
   await reader.sees('[2](TX)> EXEC\n1) (integer) 2\n2) 1) "a"\n   2) "b c"\n3) (nil)');
   await reader.ask('GET "open', 'Invalid argument(s)');
   await reader.ask('HELLO 3', '1# "server" => "valkey"');
@@ -67,9 +84,13 @@ test('Valkey answers as valkey-cli does', async () => {
 });
 
 test('Python runs a block at the end of its text', async () => {
-  await start('python-3.13', '\n  import shop\n  for n in shop.sizes:\n      print(n * 7)\n', `options='{"app": {"shop.py": "sizes = [6]"}}'`);
+  await start(
+    'python-3.13',
+    '\n  import shop\n  for n in shop.sizes:\n      print(n * 7)\n',
+    `options='{"app": {"shop.py": "sizes = [6]"}}'`,
+  );
   await reader.sees(/\.{3} {5}print\(n \* 7\)\n\.{3} *\n42\n>>>$/);
-  await reader.ask('while True: pass\n', /pass\n\.{3}/);
+  await reader.ask('while True: pass\n', /pass\s+\.{3}/);
   await interrupt('KeyboardInterrupt');
   await reader.ask('exit(4)', 'exited with status 4');
 });

@@ -3,7 +3,9 @@ import type { PromptElement, PromptState } from '../../../shim/src/prompt/index.
 import { blocksOf } from '../../packages/docs/blocks.ts';
 
 /** The guide's examples. */
-export const [guideHtml = '', guideModule = ''] = blocksOf('docs/guide/prompt.md').map(({ text }) => text);
+export const [guideHtml = '', guideModule = ''] = blocksOf('docs/guide/prompt.md').map(
+  ({ text }) => text,
+);
 
 /** Returns a page with the guide's script tag, whose file is at `origin`. */
 export function pageWith(body: string, origin = ''): string {
@@ -26,7 +28,7 @@ export class Reader {
 
   /** Waits for a text in the state, error and transcript, each of which begins a line. Resolves to all three. */
   async sees(text: string | RegExp): Promise<string> {
-    const deadline = Date.now() + Number(process.env['DL'] ?? 120_000);
+    const deadline = Date.now() + 120_000;
     for (;;) {
       const seen = await this.#page.evaluate((selector) => {
         const it = document.querySelector<PromptElement>(selector);

@@ -19,7 +19,13 @@ const entries = Object.entries(manifest.exports)
 
 /** `absent` is a global of the other kind of project, which the declarations must not bring along. */
 const kinds = [
-  { name: 'node', lib: ['esnext'], types: ['node'], absent: 'document', without: ['backtab/prompt'] },
+  {
+    name: 'node',
+    lib: ['esnext'],
+    types: ['node'],
+    absent: 'document',
+    without: ['backtab/prompt'],
+  },
   {
     ...{ name: 'page', lib: ['esnext', 'dom'], types: [], absent: 'process' },
     without: ['backtab/gateway'],

@@ -87,5 +87,8 @@ test('the history goes up and down and keeps the line under way', () => {
 });
 
 test('a pasted tab stays in its line', () => {
-  assert.deepEqual(new LineEditor().feed('SELECT\t1\r').at(-1), { type: 'line', line: 'SELECT\t1' });
+  assert.deepEqual(new LineEditor().feed('SELECT\t1\r').at(-1), {
+    type: 'line',
+    line: 'SELECT\t1',
+  });
 });

@@ -77,7 +77,8 @@ export class LineTerminal {
     sizes.observe(element);
     signal.addEventListener('abort', () => sizes.disconnect());
     this.#terminal.attachCustomKeyEventHandler((event) => !this.#belongsToBrowser(event));
-    if (events !== undefined) this.#terminal.onData((keys) => (events.onKeys ? events.onKeys(keys) : this.type(keys)));
+    if (events !== undefined)
+      this.#terminal.onData((keys) => (events.onKeys ? events.onKeys(keys) : this.type(keys)));
   }
 
   /** Frees the terminal, once all output is on the screen. */
@@ -99,7 +100,9 @@ export class LineTerminal {
   get text(): string {
     const buffer = this.#terminal.buffer.active;
     const rows = Array.from({ length: buffer.length }, (_, index) => buffer.getLine(index));
-    const texts = rows.map((row) => (row?.isWrapped ? '' : '\n') + (row?.translateToString(true) ?? ''));
+    const texts = rows.map(
+      (row) => (row?.isWrapped ? '' : '\n') + (row?.translateToString(true) ?? ''),
+    );
     return texts.join('').replace(/^\n/, '').trimEnd();
   }
 

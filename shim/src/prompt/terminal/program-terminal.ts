@@ -154,7 +154,7 @@ async function* interleave(
   }[] = [];
   let wake = (): void => undefined;
   for (const stream of streams) next(stream);
-  for (let open = streams.length; open > 0; ) {
+  for (let open = streams.length; open > 0;) {
     if (arrived.length === 0) await new Promise<void>((resolve) => (wake = resolve));
     const chunk = arrived.shift();
     if (chunk?.value === undefined) open--;
