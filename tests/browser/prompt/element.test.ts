@@ -8,7 +8,7 @@ import { assumption } from '../../support/assumption.ts';
 import { startFreshBrowser } from '../../support/browser.ts';
 import { drivers, runOk } from '../../support/sdk.ts';
 import { browserSetting, longOnly } from '../../support/settings.ts';
-import { becomes } from '../../support/until.ts';
+import { until } from '../../support/until.ts';
 import { StaticHost } from '../hosting/static-host.ts';
 import { pageWith, Reader } from './reader.ts';
 
@@ -21,10 +21,7 @@ const page = await fresh.browser.newPage();
 const reader = new Reader(page);
 const uncaught: unknown[] = [];
 // Firefox also reports the styles and files that it has blocked.
-page.on(
-  'pageerror',
-  (error) => /blocked/i.test(String(error)) || uncaught.push(error),
-);
+page.on('pageerror', (error) => /blocked/i.test(String(error)) || uncaught.push(error));
 after(async () => {
   await fresh.close();
   for (const each of [site, cdn, project]) each[Symbol.dispose]();
@@ -89,7 +86,7 @@ test('one file loads before Start, and then the text is typed, under a strict po
   );
   assert.equal(await styleOf('.xterm-rows', 'color'), 'rgb(28, 33, 40)');
   await page.evaluate(`document.body.style.color = '#eee'`);
-  await becomes(() => styleOf('.xterm-rows', 'color'), 'rgb(221, 227, 234)');
+  await until(async () => (await styleOf('.xterm-rows', 'color')) === 'rgb(221, 227, 234)');
 
   await reader.press('Shift', 'Tab');
   assert.equal(await page.evaluate('document.activeElement.shadowRoot.activeElement.id'), 'start');
