@@ -50,12 +50,14 @@ export function addStyles(element: HTMLElement, signal: AbortSignal): void {
   element.classList.add('line-terminal');
   // A Content-Security-Policy may block the <style> elements of xterm.js, but not a constructed sheet.
   const changes = new MutationObserver((records) => {
-    if (!records.some(({ target }) => target instanceof HTMLStyleElement)) return;
+    // Firefox changes the text node in place.
+    const changed = records.flatMap(({ target }) => [target, target.parentNode]);
+    if (!changed.some((node) => node instanceof HTMLStyleElement)) return;
     const blocked = [...element.querySelectorAll('style')].filter(({ sheet }) => sheet === null);
     copied.replaceSync(blocked.map(({ textContent }) => textContent).join('\n'));
     if (blocked.length === 0) changes.disconnect();
   });
-  changes.observe(element, { childList: true, subtree: true });
+  changes.observe(element, { childList: true, characterData: true, subtree: true });
   signal.addEventListener('abort', () => {
     changes.disconnect();
     root.adoptedStyleSheets = root.adoptedStyleSheets.filter((it) => it !== own && it !== copied);
