@@ -11,6 +11,7 @@ const places = [
   'server',
   'sharing',
   'stack',
+  'prompt',
   'test-runners',
   'common',
 ];

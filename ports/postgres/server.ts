@@ -118,3 +118,5 @@ export function simNode(
 ): Promise<SimNode> {
   return postgres.simNode(options);
 }
+
+export { prompt } from './prompt.ts';

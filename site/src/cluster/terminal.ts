@@ -1,13 +1,14 @@
 import { spawn, type Node } from '../../../shim/src/index.ts';
-import { LineTerminal } from '../line-terminal.ts';
 import { createButton, part } from '../part.ts';
+import { followScreenReader } from '../screen-reader.ts';
+import { LineTerminal } from '../terminals.ts';
 import { hostOf } from './links.ts';
 import { CLIENT_PORT, CLIENT_PROGRAM } from './session.ts';
 
 /** A terminal with the C++ client in it, which speaks to one node of the cluster as redis-cli does. */
 export class ClientTerminal {
   readonly #network: string;
-  readonly #terminal: LineTerminal;
+  readonly #terminal: InstanceType<typeof LineTerminal>;
   readonly #nodes: HTMLElement;
   #node = 0;
   /** Whether a person has chosen a node or said something. */
@@ -31,6 +32,7 @@ export class ClientTerminal {
         onEndOfInput: () => undefined,
       },
     );
+    followScreenReader(this.#terminal);
     for (const button of element.querySelectorAll<HTMLButtonElement>('[data-part="try"] button')) {
       button.onclick = () => {
         this.#terminal.type(`${button.textContent}\r`);
