@@ -29,7 +29,7 @@ type Job = () => Promise<boolean>;
 
 /** Folders whose C and C++ files may need the headers of something that was not built here. */
 const USES_PORTS =
-  /^(ports|sdk\/compiler-rt|tests\/linux\/libraries|tests\/packages\/npm\/minimal)\//;
+  /^(ports|examples\/react|sdk\/compiler-rt|tests\/linux\/libraries|tests\/packages\/npm\/minimal)\//;
 
 function targetFlags(): string[] {
   const lines = readFileSync('sdk/setup/target.flags', 'utf8').split('\n');
