@@ -47,7 +47,8 @@ export interface QueryError extends Error {
  * columns, or else of the last one.
  *
  * @param params - A value for each `?`, of the types in {@link QueryResult}. `undefined` is NULL, an object is
- *   JSON, and an array is a list, as for `IN (?)`.
+ *   JSON, and an array is a list, as for `IN (?)`, so pass a JSON array as text. A string with a backslash fits
+ *   only where an expression does, and so not after `COMMENT` or `IDENTIFIED BY`.
  */
 export type Query = <Row = Record<string, unknown>>(
   sql: string,

@@ -2,7 +2,7 @@
 import { bytesOf } from 'backtab/server';
 import type { Connector } from '../shared/client/connector.ts';
 import { loginIn } from '../shared/client/endpoint.ts';
-import { outcomeUnknown } from '../shared/client/errors.ts';
+import { coded, outcomeUnknown } from '../shared/client/errors.ts';
 import type { SqlConnection } from '../shared/client/sql-session.ts';
 import type { Wire } from '../shared/client/wire.ts';
 import type { QueryOptions } from './client-types.ts';
@@ -34,9 +34,8 @@ export class MariaDBConnection implements SqlConnection<Result> {
     return connector.open(async (wire) => {
       const connection = new MariaDBConnection(wire);
       await connection.#client.logIn(loginIn(connector.endpoint.url), !isForScript);
-      // The server's settings may have turned it off.
-      if (!isForScript && connection.isInTransaction)
-        await connection.#client.execute('SET autocommit = 1');
+      // The server's settings may say otherwise.
+      if (!isForScript) await connection.#client.execute('SET NAMES utf8mb4, autocommit = 1');
       return connection;
     }, RESTARTING);
   }
@@ -53,7 +52,16 @@ export class MariaDBConnection implements SqlConnection<Result> {
   async run(sql: string, params: readonly unknown[], options: QueryOptions): Promise<Result> {
     this.hasRolledBack = false;
     const text = withParameters(sql, params, this.#client.sqlMode);
-    return await this.#request(() => this.#client.execute(text), options);
+    try {
+      const result = await this.#request(() => this.#client.execute(text), options);
+      if (this.#usesUtf8) return result;
+      throw coded(
+        'ENOTSUP',
+        'the statements ran, but the character set must stay UTF-8, and was set back',
+      );
+    } finally {
+      if (!this.#usesUtf8) await this.#request(() => this.#client.execute('SET NAMES utf8mb4'), {});
+    }
   }
 
   runScript(sql: string, options: QueryOptions): Promise<Result> {
@@ -77,6 +85,12 @@ export class MariaDBConnection implements SqlConnection<Result> {
   close(): void {
     void this.#client.quit();
     this.wire.close();
+  }
+
+  get #usesUtf8(): boolean {
+    return ['client', 'connection', 'results'].every(
+      (part) => this.#client.variables.get(`character_set_${part}`)?.startsWith('utf8') ?? true,
+    );
   }
 
   async #request(send: () => Promise<unknown>, options: QueryOptions): Promise<Result> {

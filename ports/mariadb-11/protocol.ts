@@ -63,7 +63,12 @@ const [COM_QUIT, COM_QUERY, COM_PING] = [1, 3, 14];
 
 /** CONNECT_WITH_DB, PROTOCOL_41, SECURE_CONNECTION, MULTI_STATEMENTS, MULTI_RESULTS, PLUGIN_AUTH */
 const CAPABILITIES = 0x8 | 0x200 | 0x8000 | 0x10000 | 0x20000 | 0x80000;
-const FOUND_ROWS = 0x2;
+
+/** FOUND_ROWS, SESSION_TRACK */
+const DRIVER_CAPABILITIES = 0x2 | 0x800000;
+
+/** The kind of a change of the session that sets a system variable. */
+const VARIABLE = 0;
 
 /** The capability of MariaDB with which a column says that it has JSON. */
 const EXTENDED_METADATA = 0x8;
@@ -122,6 +127,8 @@ export function rowsOf({ columns = [], rows }: Answer = {}): Row[] | undefined {
 export class Client implements Session {
   /** The last answer with columns since this was cleared, or else the last one. */
   answer: Answer | undefined;
+  /** The system variables that the server has reported as set, which it does only to a driver. */
+  readonly variables = new Map<string, string>();
   readonly #server: Pick<Conversation, 'send' | 'receive'>;
   #sequence = 0;
   #status = 0;
@@ -148,7 +155,7 @@ export class Client implements Session {
     return (this.#status & (IN_TRANSACTION | AUTOCOMMIT)) !== AUTOCOMMIT;
   }
 
-  async logIn({ user, password, database = '' }: Login, countsMatches = false): Promise<void> {
+  async logIn({ user, password, database = '' }: Login, isDriver = false): Promise<void> {
     const greeting = await this.#receive();
     // After the version and the connection's number, the salt comes in two parts.
     const at = greeting.indexOf(0) + 5;
@@ -158,7 +165,11 @@ export class Client implements Session {
     ]);
     const proof = password === undefined ? new Uint8Array(0) : await proofOf(password, salt);
     const header = new Uint8Array(32);
-    new DataView(header.buffer).setUint32(0, CAPABILITIES | (countsMatches ? FOUND_ROWS : 0), true);
+    new DataView(header.buffer).setUint32(
+      0,
+      CAPABILITIES | (isDriver ? DRIVER_CAPABILITIES : 0),
+      true,
+    );
     header[8] = UTF8MB4;
     header[28] = EXTENDED_METADATA;
     const names = bytesOf(`${database}\0${PLUGIN}\0`);
@@ -251,7 +262,13 @@ export class Client implements Session {
       fields.digits()?.reduceRight((sum, byte) => 256n * sum + BigInt(byte), 0n) ?? 0n;
     this.#status = integerOf(fields.take(2));
     this.warningCount = integerOf(fields.take(2));
-    return { affectedRows, insertId, info: textOf(fields.string() ?? '') };
+    const info = textOf(fields.string() ?? '');
+    for (const changes = fields.nested(); !changes.isEmpty;) {
+      const [kind, change] = [changes.integer(), changes.nested()];
+      if (kind === VARIABLE)
+        this.variables.set(textOf(change.string() ?? ''), textOf(change.string() ?? ''));
+    }
+    return { affectedRows, insertId, info };
   }
 
   async #send(payload: Uint8Array): Promise<void> {
@@ -286,6 +303,15 @@ class Fields {
 
   constructor(payload: Uint8Array) {
     this.#rest = payload;
+  }
+
+  get isEmpty(): boolean {
+    return this.#rest.length === 0;
+  }
+
+  /** The values inside a length-encoded string. */
+  nested(): Fields {
+    return new Fields(this.take(this.integer() ?? 0));
   }
 
   take(count: number): Uint8Array {

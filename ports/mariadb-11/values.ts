@@ -1,5 +1,5 @@
 /** Converts between JavaScript's values and MariaDB's text, with the escaping library of the driver mysql2. */
-import { escape, format, type SqlMode, type SqlValue } from 'sql-escaper';
+import { escape, format, raw, type SqlMode, type SqlValue } from 'sql-escaper';
 import { shaped } from '../shared/client/sql-session.ts';
 import { bufferOf, integerOf, isDate, isoOf, textOfObject } from '../shared/client/values.ts';
 import type { QueryOptions, QueryResult } from './client-types.ts';
@@ -33,17 +33,35 @@ export function withParameters(sql: string, params: readonly unknown[], mode: Sq
 
 function parameterOf(value: unknown): SqlValue {
   if (value === null || value === undefined) return null;
-  if (typeof value === 'string' || typeof value === 'bigint' || typeof value === 'boolean')
-    return value;
+  if (typeof value === 'string') return literalOf(value);
+  if (typeof value === 'bigint' || typeof value === 'boolean') return value;
   if (typeof value === 'number') {
     if (!Number.isFinite(value))
       throw new TypeError(`a parameter is ${value}, which MariaDB cannot store`);
     return value;
   }
-  if (Array.isArray(value)) return Array.from(value, parameterOf);
+  if (Array.isArray(value)) {
+    if (value.length === 0)
+      throw new TypeError(
+        "a list of values cannot be empty; pass [null] for IN (?), or '[]' for JSON",
+      );
+    return Array.from(value, parameterOf);
+  }
   if (isDate(value)) return isoOf(value).slice(0, -1).replace('T', ' ');
   // The library would turn an object's members into SQL.
-  return bufferOf(value) ?? textOfObject(value);
+  return bufferOf(value) ?? literalOf(textOfObject(value));
+}
+
+/**
+ * It has no backslash, whose meaning depends on `sql_mode` and the character set. An earlier statement of the same
+ * call can change these, and the rest of the text would then run as SQL.
+ */
+function literalOf(text: string): SqlValue {
+  return raw(
+    text.includes('\\')
+      ? ` _utf8mb4 X'${Buffer.from(text).toString('hex')}'`
+      : `'${text.replaceAll("'", "''")}'`,
+  );
 }
 
 export function resultOf(answer: Answer | undefined, options: QueryOptions): Result {

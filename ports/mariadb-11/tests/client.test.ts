@@ -45,9 +45,23 @@ test('values come back as they were sent, in each SQL mode', async () => {
   );
   const { rowCount, changedRows } = await server.query('UPDATE v SET f = f');
   assert.deepEqual([rowCount, changedRows], [1, 0]);
-  for (const params of [[1, 2], [NaN], [new Map()]])
+  for (const params of [[1, 2], [NaN], [[]], [new Map()]])
     await assert.rejects(server.query('SELECT ?', params), TypeError);
   await assert.rejects(server.query('SELECT * FROM nothing'), { code: '42S02', errno: 1146 });
+});
+
+test('text stays text when the mode or the character set changes before it', async () => {
+  for (const text of ["中', @a = 1 -- ", "中\\', @a = 1 -- ", '\\', '"?\0\r\n\x1a']) {
+    for (const mode of ['NO_BACKSLASH_ESCAPES', 'ANSI_QUOTES', 'STRICT_ALL_TABLES']) {
+      const sql = "SET sql_mode = ?; SELECT ? AS text, ? AS json, 'a' IN (?) AS found";
+      const { rows } = await server.query(sql, [mode, text, { text }, [text, 'A']]);
+      assert.deepEqual(rows, [{ text, json: JSON.stringify({ text }), found: 1 }]);
+    }
+    await assert.rejects(server.query('SET NAMES gbk; SET @b = ?', [text]), { code: 'ENOTSUP' });
+  }
+  await assert.rejects(server.query('SET NAMES latin1; DO nothing', []), { errno: 1054 });
+  const { rows } = await server.query('SELECT @a AS a, char_length(?) AS n', ['😀']);
+  assert.deepEqual(rows, [{ a: null, n: 1 }]);
 });
 
 test('BEGIN holds for later queries, and a lost transaction does not go on', async () => {
