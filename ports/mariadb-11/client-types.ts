@@ -100,8 +100,9 @@ export interface MariaDBClient {
   ): Promise<QueryResult<Row>>;
   /**
    * Runs a script on a new connection, concurrently with other scripts, and stops at its first error. A
-   * transaction that it leaves open is rolled back. But `BEGIN` alone, and all that follows it until the end of
-   * that transaction, runs on the session.
+   * transaction that it leaves open is rolled back. That includes a lone `BEGIN`, after which calls with `params`
+   * fail until `ROLLBACK`. Begin with `query('BEGIN', [])` instead: all calls then use the session until that
+   * transaction ends.
    *
    * The result is also an array of the rows, in which binary strings are bytes, and all other values are text.
    */

@@ -2,7 +2,7 @@
 import { boundariesOf } from '../shared/client/boundaries.ts';
 import { Connector } from '../shared/client/connector.ts';
 import type { Endpoint } from '../shared/client/endpoint.ts';
-import { coded } from '../shared/client/errors.ts';
+import { coded, rolledBack } from '../shared/client/errors.ts';
 import { Lease, lender } from '../shared/client/lease.ts';
 import { Pool } from '../shared/client/pool.ts';
 import { checkQuery, SqlSession } from '../shared/client/sql-session.ts';
@@ -22,6 +22,20 @@ export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
     max: MAX_SCRIPTS,
   });
   const scripts = new Set<Promise<unknown>>();
+  /** Set after a script that was only `BEGIN`, whose caller may believe that a transaction is open. */
+  let strayBegin: { generation: number | undefined } | undefined;
+
+  /** Scripts go on committing after it, as in release 0.2, which had no calls with `params`. */
+  function checkStrayBegin(sql: string, isScript: boolean): void {
+    if (!isScript && !strayBegin) return;
+    const [boundaries, generation] = [boundariesOf(sql), endpoint.generation?.()];
+    if (boundaries.some(Boolean) || strayBegin?.generation !== generation) strayBegin = undefined;
+    if (isScript && boundaries.join() === 'begin') strayBegin = { generation };
+    if (!isScript && strayBegin)
+      throw rolledBack(
+        "BEGIN without params ran on its own connection; end it with ROLLBACK, and use transaction() or query('BEGIN', [])",
+      );
+  }
 
   async function runScript(sql: string, options: Types.QueryOptions): Promise<Result> {
     const connection = await fresh.acquire();
@@ -37,14 +51,14 @@ export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
     params?: readonly unknown[],
     options: Types.QueryOptions = {},
   ): Promise<Result> {
+    // These are the arguments of `scripts.map(server.query)`.
+    if (typeof params === 'number' && Array.isArray(options)) return await query(sql);
     checkQuery(sql, params ?? [], options);
     // A script gives up its turn as soon as it has begun.
     const [result] = await session.turns.take(async (): Promise<[Result | Promise<Result>]> => {
-      if (
-        params === undefined &&
-        !session.isInTransaction &&
-        boundariesOf(sql).join() !== 'begin'
-      ) {
+      const isScript = params === undefined && !session.isInTransaction;
+      checkStrayBegin(sql, isScript);
+      if (isScript) {
         const script = runScript(sql, options).finally(() => scripts.delete(script));
         scripts.add(script);
         return [script];

@@ -64,9 +64,22 @@ test('text stays text when the mode or the character set changes before it', asy
   assert.deepEqual(rows, [{ a: null, n: 1 }]);
 });
 
-test('BEGIN holds for later queries, and a lost transaction does not go on', async () => {
+test('a script leaves no transaction open, even if it is only BEGIN', async () => {
+  for (const sql of ['BEGIN; INSERT INTO t VALUES (1)', 'BEGIN', 'INSERT INTO t VALUES (2)'])
+    await server.query(sql);
+  await assert.rejects(server.query(INSERT, [3]), /use transaction\(\)/);
+  await server.query('ROLLBACK');
+  await server.query(INSERT, [4]);
+  assert.deepEqual(await Promise.all(['SELECT * FROM t'].map(server.query.bind(server))), [
+    [{ n: '2' }, { n: '4' }],
+  ]);
+});
+
+test('BEGIN with params holds for later queries, and a lost transaction does not go on', async () => {
   await Promise.all(
-    ['BEGIN', 'INSERT INTO t VALUES (1)', 'ROLLBACK', 'BEGIN'].map((sql) => server.query(sql)),
+    ['BEGIN', 'INSERT INTO t VALUES (1)', 'ROLLBACK', 'BEGIN'].map((sql) =>
+      server.query(sql, sql === 'BEGIN' ? [] : undefined),
+    ),
   );
   await assert.rejects(server.query('KILL CONNECTION_ID()'), { code: 'ERR_OUTCOME_UNKNOWN' });
   await assert.rejects(server.query('INSERT INTO t VALUES (2)'), ROLLED_BACK);
