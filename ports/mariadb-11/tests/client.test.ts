@@ -90,6 +90,14 @@ test('BEGIN with params holds for later queries, and a lost transaction does not
   assert.equal(await valuesOf(server, 'SELECT * FROM t'), '3 4');
 });
 
+test("a transaction goes on after DDL with a routine's COMMIT, as a migration must", async () => {
+  await server.transaction(async (tx) => {
+    await tx.query('CREATE PROCEDURE p() BEGIN DO 1; COMMIT; ROLLBACK; END');
+    await tx.query(INSERT, [1]);
+  });
+  assert.equal(await valuesOf(server, 'SELECT * FROM t'), '1');
+});
+
 test('the victim of a deadlock commits nothing, even if it ignores the error', async () => {
   const locked = [0, 1].map(() => Promise.withResolvers<unknown>());
   const outcomes = await Promise.allSettled(

@@ -126,6 +126,14 @@ test('a transaction resolves only if it has committed, or was told to roll back'
   assert.deepEqual(await valuesOf('TABLE t'), [31]);
 });
 
+test('a transaction goes on after its own COMMIT, as a migration must, but not after ROLLBACK', async () => {
+  const insertAfter = (sql: string, n: number) =>
+    transaction((tx) => tx.query(sql).then(() => tx.query(INSERT, [n])));
+  await insertAfter('COMMIT', 1);
+  await assert.rejects(insertAfter('ROLLBACK', 2), /has ended/);
+  assert.deepEqual(await valuesOf('TABLE t'), [1]);
+});
+
 test('the rest of a transaction that has lost its connection does not commit', async () => {
   await query('BEGIN');
   await faults.dropConnections();

@@ -67,16 +67,22 @@ export class Lease<Result, Lent extends SqlConnection<Result> = SqlConnection<Re
     const run: Query<Result> = async (sql, params, options) => {
       if (hasEnded)
         throw new Error('the transaction has ended; await each of its queries inside its function');
+      const wasOpen = session.isInTransaction;
+      const hasLeft = (): boolean => wasOpen && !session.isInTransaction;
       try {
-        return await session.run(sql, params, options);
-      } finally {
-        // MariaDB also leaves a transaction at DDL, after which a migration has to go on.
-        hasEnded = !session.isInTransaction && boundariesOf(sql).some(Boolean);
+        const result = await session.run(sql, params, options);
+        // As with other drivers, a migration goes on after its own COMMIT, or after MariaDB's DDL.
+        hasEnded = hasLeft() && boundariesOf(sql).at(-1) === 'rollback';
+        return result;
+      } catch (error) {
+        hasEnded = hasLeft() && boundariesOf(sql).some(Boolean);
+        throw error;
       }
     };
     const end = (sql: string): Promise<void> =>
       session.turns.take(async () => {
         if (!hasEnded) await run(sql);
+        hasEnded = true;
       });
     const query: Query<Result> = (sql, params, options) => {
       const copy = copyOf(params);
