@@ -1,6 +1,6 @@
 /**
  * The suite `queries`: `server.query` from a page, beside PGlite in its own worker. Both keep their data in memory.
- * `LONG=1` adds PGlite behind one bare message for each query, which other tabs could not share.
+ * The second baseline is PGlite behind one bare message for each query, which other tabs could not share.
  */
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,6 @@ import type * as Postgres from '../../ports/postgres-18/server.ts';
 import { ServerProject } from '../../release/servers/packed.ts';
 import { startFreshBrowser } from '../../tests/support/browser.ts';
 import { PageServer } from '../../tests/support/page-server.ts';
-import { isLong } from '../../tests/support/settings.ts';
 import { installPeers } from '../support/build.ts';
 import { Figures } from '../support/figures.ts';
 import { output } from '../support/report.ts';
@@ -19,7 +18,7 @@ const PGLITE = '/node_modules/@electric-sql/pglite/dist';
 const OURS = 'backtab';
 const peers = {
   'PGlite in its worker': '/pglite.js',
-  ...(isLong() && { 'PGlite behind `postMessage`': '/bare.js' }),
+  'PGlite behind `postMessage`': '/bare.js',
 };
 const entries = { [OURS]: '/node_modules/@backtab/postgres-18/index.js', ...peers };
 const works = [
