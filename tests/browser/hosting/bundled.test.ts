@@ -38,7 +38,9 @@ const STACK = `import * as redis from '@backtab/redis';
   import { up } from 'backtab/stack';
   async function main() {
     await up('data:,{"nodes":[{"name":"db","server":"redis"}]}', { servers: { redis } });
-    await (await redis.start()).snapshot();
+    const server = await redis.start();
+    await server.command('PING');
+    await server.snapshot();
     return await network().url('db', 80).then(() => 'ready', ({ message }) => message);
   }`;
 

@@ -63,11 +63,7 @@ async function inPage(
         const node = spawn({ program: at + '/hello.wasm', ...options });
         return (await new Response(node.stdout).text()) || (await node.exited).message;
       }
-      async function ask(server, command) {
-        const { readable, writable } = await server.connect();
-        await writable.getWriter().write(new TextEncoder().encode(command + '\\r\\nQUIT\\r\\n'));
-        return new Response(readable).text().finally(() => server.stop());
-      }
+      const ask = (server, command) => server.command(...command.split(' ')).finally(() => server.stop());
       window.result = (async () => ${expression})().then(String, String);
     </script>`;
   await page.goto(site.origin);
