@@ -119,7 +119,7 @@ function acceptBytes(column: unknown): void {
 
 /**
  * Returns Drizzle's database on a new pool of the server, in a page or in Node.js. As with any driver, MariaDB
- * refuses the SQL of relational queries that have `with`.
+ * refuses the SQL of some relational queries, such as `with` for a `one` relation.
  *
  * @param config - Drizzle's options, such as `schema`, and the pool's `max`.
  */
