@@ -83,7 +83,8 @@ export function resultOf(answer: Answer | undefined, options: QueryOptions): Res
 }
 
 function parserOf({ type, isJson }: Column, options: QueryOptions): (text: string) => unknown {
-  if (integers.includes(type)) return integerOf;
+  // A script may ask for its results in UTF-16.
+  if (integers.includes(type)) return (text) => (text.includes('\0') ? text : integerOf(text));
   if (floats.includes(type)) return Number;
   if (dates.includes(type) && options.dates !== 'text') return parseDate;
   return isJson ? parseJson : String;
