@@ -39,7 +39,9 @@ export function entryConditions(directory: string, page = 'index.js'): object {
   const [browser, module, script, either] = [page, 'node.js', 'node.cjs', EITHER].map(
     (file) => `${directory}/${file}`,
   );
-  const bundled = { development: developmentEntryOf(`${directory}/${page}`), default: browser };
+  const development = developmentEntryOf(`${directory}/${page}`);
+  // Vitest passes a project's conditions on to Node.js, which cannot load that entry.
+  const bundled = { node: browser, development, default: browser };
   return {
     browser: { module: bundled, 'module-sync': module, require: either, default: browser },
     node: { 'module-sync': module, require: script, default: module },
@@ -58,6 +60,8 @@ export function writeDevelopmentEntry(directory: string, page: string): void {
     join(directory, developmentEntryOf(page)),
     `// This file's ending keeps Vite from pre-bundling the package.
 export * from './${page}';
+// Vite 8 imports this for a dependency that calls require().
+export default undefined;
 // Outside its project, Vite serves only the files that a module may import.
 if (false) import.meta.glob(['./*', '!./*.{cjs,json,map,ts}'], { query: '?url', exhaustive: true });
 `,

@@ -105,6 +105,28 @@ test('a pre-bundled library works in Vite 8, and in Vite 7 with the setting that
   assert.equal(await load(), 'ready');
 });
 
+test('in Vite 8, a page and its libraries of either format have one runtime', async (t) => {
+  for (const [type, code] of Object.entries({
+    module: "export { spawn } from 'backtab';",
+    commonjs: "exports.spawn = require('backtab').spawn;",
+  })) {
+    writeFileSync(at(`npm/node_modules/as-${type}/package.json`), JSON.stringify({ type }));
+    writeFileSync(at(`npm/node_modules/as-${type}/index.js`), code);
+  }
+  const code = `async function main() {
+    const all = [await import('backtab'), await import('as-module'), await import('as-commonjs')];
+    return new Set(all.map(({ spawn }) => spawn)).size;
+  }`;
+  const url = await serveWithVite(t, at('node_modules/vite-8'), writeApp('npm/formats', code));
+  assert.equal(await titleOf(url), '1');
+});
+
+test("Node.js imports the packages under a development server's conditions", async () => {
+  const conditions = ['browser', 'module', 'development'].map((name) => `--conditions=${name}`);
+  const code = "import '@backtab/redis'; import 'backtab/stack'; import 'backtab/prompt';";
+  await runOk(process.execPath, [...conditions, '--input-type=module', '-e', code], { cwd: app });
+});
+
 test('builds of Vite and webpack run from an asset host, and need only the service worker at home', async () => {
   using assets = await StaticHost.start(app, 'localhost');
   using site = await StaticHost.start(at('empty'));
