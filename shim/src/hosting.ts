@@ -21,23 +21,42 @@ export function isHtml(start: Uint8Array): boolean {
   return HTML.test(new TextDecoder().decode(start.slice(0, SNIFFED_SIZE)));
 }
 
+/** Whether a response is a page. Its type alone does not prove that, since some hosts call every file HTML. */
+export function isPage({ headers }: Response, start: Uint8Array): boolean {
+  return /html/i.test(headers.get('content-type') ?? '') && isHtml(start);
+}
+
 /**
- * Whether a response is a page although another file was asked for. Neither the type nor the contents prove that
- * alone: some hosts call every file HTML, and an application's templates look like it.
+ * Whether a page has come in place of the file at a URL. A template or a PHP script may really be one, so then the
+ * host must answer likewise for a file that it cannot have. Only the sizes are compared, because of nonces.
  */
-export function isHtmlInstead(url: string, { headers }: Response, start: Uint8Array): boolean {
-  const { protocol, pathname } = new URL(url);
-  if (!protocol.startsWith('http') || NAME_OF_PAGE.test(pathname)) return false;
-  const isSuspect =
-    /html/i.test(headers.get('content-type') ?? '') || NAME_OF_NO_PAGE.test(pathname);
-  return isSuspect && isHtml(start);
+async function isSubstitute(
+  url: string,
+  size: number,
+  signal: AbortSignal | null,
+): Promise<boolean> {
+  const other = new URL(url);
+  if (!other.protocol.startsWith('http') || NAME_OF_PAGE.test(other.pathname)) return false;
+  if (NAME_OF_NO_PAGE.test(other.pathname)) return true;
+  other.pathname = other.pathname.replace(/[^/]*$/, 'backtab-missing-$&');
+  try {
+    return (await successOf(await fetchUrl(other, { signal })).arrayBuffer()).byteLength === size;
+  } catch {
+    return false;
+  }
+}
+
+/** The origin of this page or worker. A page's own variable may replace `origin`. */
+function ownOrigin(): string {
+  // A frame with srcdoc has an origin that its location lacks.
+  return location.origin === 'null' && typeof origin === 'string' ? origin : location.origin;
 }
 
 /** The origin of an absolute web URL, if this is a browser and the page has another. */
 export function foreignOriginOf(url: string): string | undefined {
-  if (typeof origin !== 'string' || !/^https?:/.test(url)) return undefined;
+  if (typeof location !== 'object' || !/^https?:/.test(url)) return undefined;
   const other = URL.parse(url)?.origin;
-  return other === origin ? undefined : other;
+  return other === ownOrigin() ? undefined : other;
 }
 
 /** What to do about a missing file. Before version 8, Vite moves a dependency's code without its files. */
@@ -57,7 +76,7 @@ export function refusalOf(url: string, error: unknown): string {
 /**
  * Downloads the file at an absolute URL.
  *
- * @throws Error whose message is only the reason. It has `isMissing` if the server has no such file.
+ * @throws Error whose message is only the reason. It has the `status` of a failed request, or `isPage`.
  */
 export async function fetchFile(
   url: string,
@@ -72,8 +91,8 @@ export async function fetchFile(
       throw new Error(reasonOf(error));
     });
   const bytes = new Uint8Array(body);
-  if (isHtmlInstead(url, response, bytes))
-    throw Object.assign(new Error(HTML_INSTEAD), { isMissing: true });
+  if (isPage(response, bytes) && (await isSubstitute(url, bytes.length, signal)))
+    throw Object.assign(new Error(HTML_INSTEAD), { isPage: true });
   return { response, bytes };
 }
 
@@ -82,11 +101,7 @@ export function successOf(response: Response): Response {
   if (response.ok) return response;
   void response.body?.cancel();
   const { status } = response;
-  throw Object.assign(
-    new Error(`HTTP ${status}`),
-    { status },
-    status === 404 && { isMissing: true },
-  );
+  throw Object.assign(new Error(`HTTP ${status}`), { status });
 }
 
 /** Downloads a script that the browser has refused. Resolves to what is wrong with the response, if anything. */

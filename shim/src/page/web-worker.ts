@@ -19,17 +19,17 @@ export function workerScript(given?: URL | string): string {
 
 /** @throws Error with the cause and the remedy. */
 export function startWorker(given: URL | string | undefined, name: string): Worker {
-  if (origin === 'null' || origin === 'file://') {
-    throw new Error(
-      'cannot start the worker (the page has no origin): load the page from a web server, and give a sandboxed frame allow-same-origin',
-    );
-  }
+  // Electron lets such a page start a worker from a file.
+  const isOpaque = ['null', 'file://'].includes(origin);
   try {
     const script = workerScript(given);
-    const entry = foreignOriginOf(script) === undefined ? script : loaderOf(script);
+    const entry = isOpaque || foreignOriginOf(script) === undefined ? script : loaderOf(script);
     return new Worker(entry, { type: 'module', name });
   } catch (cause) {
-    throw new Error(`cannot start the worker (${messageOf(cause)}): ${REMEDY}`, { cause });
+    const remedy = isOpaque
+      ? 'load the page from a web server, and give a sandboxed frame allow-same-origin'
+      : REMEDY;
+    throw new Error(`cannot start the worker (${messageOf(cause)}): ${remedy}`, { cause });
   }
 }
 

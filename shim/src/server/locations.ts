@@ -32,7 +32,7 @@ export function nameOf(url: URL): string {
  * Reads a file of this machine, or downloads one.
  *
  * @param remedy - What the user can do if it fails.
- * @throws Error with the `code` of the system, or `ENOENT` for HTTP 404 and for an HTML page in place of the file.
+ * @throws Error with the `code` of the system, `ENOENT` for HTTP 404, or `EINVAL` for an HTML page in place of the file.
  */
 export async function readWhole(url: URL, remedy: string): Promise<Uint8Array> {
   try {
@@ -79,8 +79,9 @@ async function readFile(path: string): Promise<Uint8Array> {
 function failure(what: string, cause: unknown, remedy: string): Error {
   const code = codeOf(cause);
   const message = `${what} (${typeof code === 'string' ? code : reasonOf(cause)}); ${remedy}`;
-  const isMissing = cause instanceof Error && 'isMissing' in cause;
+  const isMissing = cause instanceof Error && 'status' in cause && cause.status === 404;
+  const isPage = cause instanceof Error && 'isPage' in cause;
   return Object.assign(new Error(message, { cause }), {
-    code: isMissing ? 'ENOENT' : (code ?? 'EIO'),
+    code: isMissing ? 'ENOENT' : (code ?? (isPage ? 'EINVAL' : 'EIO')),
   });
 }

@@ -107,6 +107,12 @@ test('stacks, snapshots and optional modules load from a CDN', longOnly, async (
   );
 });
 
+test("a page's own variable named origin changes nothing", longOnly, async () => {
+  assert.equal(await inPage('(window.origin = [0, 0], run())'), 'hello');
+  restrict("worker-src 'self'");
+  assert.equal(await inPage(`(window.origin = '${cdn.origin}', run())`, site.origin), 'hello');
+});
+
 test('node URLs need one line on the origin of the page', longOnly, async () => {
   assert.match(
     await inPage(`network().url('web', 80)`),

@@ -386,6 +386,12 @@ test('what cannot be mounted is refused with the reason', async () => {
     [await tarOf({ name: 'a'.repeat(256) }), /too long/],
   ];
   for (const [bytes, message] of refused) await assert.rejects(mount(bytes), { message });
+  const headers = { 'content-type': 'text/html' };
+  await mount(image, { headers });
+  await assert.rejects(mount(Buffer.from('<!doctype html>'), { headers }), {
+    code: 'EINVAL',
+    message: /HTML page/,
+  });
   await assert.rejects(
     openArchive(testHost, new HttpSource(testHost, `${origin}/missing`), { name: 'x' }),
     {

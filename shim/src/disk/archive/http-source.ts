@@ -1,6 +1,6 @@
 import { concatenate } from '../../concatenate.ts';
 import { type Clock, sleep } from '../../host/clock.ts';
-import { HTML_INSTEAD, isHtmlInstead, refusalOf, remedyFor, SNIFFED_SIZE } from '../../hosting.ts';
+import { HTML_INSTEAD, isPage, refusalOf, remedyFor, SNIFFED_SIZE } from '../../hosting.ts';
 import { fetchUrl } from '../../urls.ts';
 import { DiskError } from '../error.ts';
 import { isCompressedResponse } from './compression.ts';
@@ -156,7 +156,7 @@ export class HttpSource implements Source {
   }
 
   #refusePage(response: Response, start: Uint8Array): void {
-    if (isHtmlInstead(this.#url, response, start)) throw missing(this.#url, HTML_INSTEAD);
+    if (isPage(response, start)) throw missing('EINVAL', this.#url, HTML_INSTEAD);
   }
 
   async #request(range: string | undefined): Promise<Answer> {
@@ -231,13 +231,13 @@ function isTransient(status: number): boolean {
   return status === 408 || status === 429 || (status >= 500 && status !== 501);
 }
 
-function missing(url: string, reason: string): DiskError {
-  return new DiskError('ENOENT', `${reason}; ${remedyFor(url, 'check the URL')}`);
+function missing(code: 'ENOENT' | 'EINVAL', url: string, reason: string): DiskError {
+  return new DiskError(code, `${reason}; ${remedyFor(url, 'check the URL')}`);
 }
 
 function statusError(url: string, status: number): DiskError {
   const answer = `the server answers with HTTP ${status}`;
-  if (status === 404 || status === 410) return missing(url, answer);
+  if (status === 404 || status === 410) return missing('ENOENT', url, answer);
   if (status === 401 || status === 403) {
     return new DiskError('EIO', `${answer}; check the URL, and its password or token`);
   }
