@@ -102,6 +102,13 @@ test('a program that is built later starts with its client and replaces the runn
   assert.equal(await page.$('#site:not([hidden])'), null);
 });
 
+test("the page's choice of a screen reader applies to all terminals", async () => {
+  for (const count of [2, 0]) {
+    await page.click('#screen-reader');
+    assert.equal((await page.$$('>>> .xterm-accessibility')).length, count);
+  }
+});
+
 test('lines before and after the switch to raw mode begin where they do on Linux', async () => {
   const folder = join(root, 'ports/redis');
   const source = join(import.meta.dirname, 'prompt.c');

@@ -17,7 +17,7 @@ const Base = ('HTMLElement' in globalThis ? HTMLElement : Object) as typeof HTML
  * makes it `idle`. After Back, a session starts again; with `disk` or `name`, its text is not typed a second time.
  *
  * It is 360 pixels high by default, and is dark where the inherited `color` is light. CSS can select its state, as
- * in `:state(running)`, and the parts `frame`, `bar` and `button`.
+ * in `:state(running)`, and the parts `frame`, `bar`, `button` and `reader`, the checkbox for screen readers.
  */
 export class PromptElement extends Base {
   /** @internal */

@@ -57,7 +57,7 @@ const MARKUP = `<div id="frame" part="frame" role="group" aria-labelledby="label
   <div id="bar" part="bar">
     <b id="label"></b><span id="status" role="status"></span>
     <span id="controls">
-      <label><input id="reader" type="checkbox">Screen reader</label>
+      <label part="reader"><input id="reader" type="checkbox">Screen reader</label>
       <button id="stop" part="button" aria-describedby="label" hidden>Stop</button>
       <button id="start" part="button" aria-describedby="label">Start</button>
     </span>

@@ -5,6 +5,7 @@ import type { NodeExit } from '../../../shim/src/stack/index.ts';
 import { Supervisor } from '../../../shim/src/tool.ts';
 import { part } from '../part.ts';
 import { report, Workbench } from '../run/workbench.ts';
+import { followScreenReader } from '../screen-reader.ts';
 import { createCard } from './card.ts';
 import type { GalleryEntry, GalleryNode } from './entry.ts';
 import { enableSteps, showSteps } from './steps.ts';
@@ -62,6 +63,13 @@ function startNodes(entry: GalleryEntry, signal: AbortSignal): void {
       prompt.options = { ...options, files: contents };
       prompt.addEventListener('statechange', () => prompt.exit && resolve(prompt.exit));
       workbench.embed(prompt);
+      followScreenReader({
+        disposed: signal,
+        setScreenReader(isOn) {
+          const box = prompt.shadowRoot?.querySelector('input');
+          if (box?.checked !== isOn) box?.click();
+        },
+      });
       shown.add(name);
       enableSteps(name, prompt);
       prompt.focus();

@@ -186,6 +186,25 @@ test('a package without a prompt gets lines on its port', longOnly, async () => 
   await reader.sees(/Redis is starting[^]*PING\n\+PONG/);
 });
 
+test('Stop kills a program that goes on, and its synced data survives', longOnly, async () => {
+  const source = `#include <fcntl.h>
+    #include <stdio.h>
+    #include <unistd.h>
+    int main(void) {
+      int file = open("/starts", O_WRONLY | O_CREAT | O_APPEND, 0644);
+      if (write(file, "x", 1) != 1 || fsync(file) != 0) return 1;
+      printf("start %d\\n", (int)lseek(file, 0, SEEK_END));
+      for (;;) sleep(1);
+    }`;
+  writeFileSync(join(project.directory, 'starts.c'), source);
+  await runOk(drivers.cc, ['starts.c', '-o', 'starts.wasm'], { cwd: project.directory });
+  await open('<backtab-prompt program="starts.wasm" disk="starts" autostart></backtab-prompt>');
+  await reader.sees('start 1');
+  await reader.click('stop');
+  await reader.click('start');
+  await reader.sees(/\[stopped\]\nstart 2/);
+});
+
 test(
   'a program gets its arguments and input, and its streams stay in order',
   longOnly,
