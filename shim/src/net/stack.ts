@@ -23,7 +23,6 @@ import type { Caller } from './tcp/callers.ts';
 import type { Clients } from './tcp/clients.ts';
 import { Access, type Policy } from './policy.ts';
 import { parseHostName } from './directory/resolve.ts';
-import type { Connection } from './tcp/connection.ts';
 import { TcpLayer } from './tcp/tcp.ts';
 import type { TcpSocket } from './tcp/socket.ts';
 import { UdpLayer, type UdpSocket } from './udp/udp.ts';
@@ -176,11 +175,6 @@ export class Stack {
   /** The connections that the node has accepted from elsewhere. */
   get clients(): Clients {
     return this.#tcp.clients;
-  }
-
-  /** The id of the node at the other end of an open connection. */
-  nodeOf(connection: Connection): string | undefined {
-    return this.#tcp.nodeOf(connection);
   }
 
   /** A new TCP socket. */

@@ -7,7 +7,7 @@ import {
 import type { Reach } from '../net/carrier/reach.ts';
 import type { LockHolder } from '../host/locks.ts';
 import type { Connect } from '../net/http/client.ts';
-import { whileExpected } from '../net/directory/expected.ts';
+import { expectedName, whileExpected } from '../net/directory/expected.ts';
 import { Stack } from '../net/stack.ts';
 import { connectSocket } from '../net/tcp/connect.ts';
 
@@ -63,13 +63,18 @@ export function joiningSockets(
   };
   return {
     sockets,
-    connect: async (origin, signal, isRetry) => {
+    connect: async (origin, signal) => {
       const stack = await join();
       const connect = () => connectSocket(stack, origin, signal);
-      const socket = await (isRetry === true
-        ? connect()
-        : whileExpected(host, network, origin.host, connect));
-      return Object.assign(socket, { node: stack.nodeOf(socket.connection) });
+      let isUnshared: Promise<boolean> | undefined;
+      return Object.assign(await whileExpected(host, network, origin.host, connect), {
+        // A retry would wait for the next tab, although the last one may have acted on the request.
+        allowsRetry: () =>
+          (isUnshared ??= expectedName(host, network, origin.host).then(
+            (name) => name === undefined,
+            () => false,
+          )),
+      });
     },
   };
 }

@@ -51,7 +51,8 @@ export async function whileExpected<T>(
   }
 }
 
-async function expectedName(
+/** The name of the shared node that has this name or address, if there is one. */
+export async function expectedName(
   host: Host,
   network: string,
   target: string,

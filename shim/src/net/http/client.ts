@@ -15,12 +15,8 @@ export interface Origin {
   readonly port: number;
 }
 
-/** Makes a connected socket, or rejects with the signal's reason. A retry does not wait for the node. */
-export type Connect = (
-  origin: Origin,
-  signal: AbortSignal,
-  isRetry?: boolean,
-) => Promise<HttpSocket>;
+/** Makes a connected socket, or rejects with the signal's reason. */
+export type Connect = (origin: Origin, signal: AbortSignal) => Promise<HttpSocket>;
 
 /** Timeouts in milliseconds. By default there are none. */
 export interface Timeouts {
@@ -82,7 +78,8 @@ export class HttpClient {
     try {
       options.signal?.throwIfAborted();
       const idle = this.#takeIdle(key);
-      if (idle !== undefined && canRetry(request)) {
+      const isRepeatable = idle !== undefined && canRetry(request);
+      if (isRepeatable && (idle.allowsRetry === undefined || (await idle.allowsRetry()))) {
         try {
           return await this.#exchange(key, idle, request, options);
         } catch (error) {
@@ -90,11 +87,6 @@ export class HttpClient {
           options.signal?.throwIfAborted();
           const isLost = !(error instanceof HttpError) || error.failure === 'incomplete';
           if (idle.hasAnswered || !isLost) throw error;
-          if (idle.node !== undefined) {
-            const next = await this.#reconnect(origin, options, idle.node);
-            if (next === undefined) throw error;
-            return await this.#exchange(key, next, request, options);
-          }
         }
       }
       // Other requests must not be retried, so they avoid that race by using a new connection. The
@@ -108,35 +100,14 @@ export class HttpClient {
     }
   }
 
-  /** Resolves to undefined if the node has ended. It may have acted on the request, so its successor must not get it. */
-  async #reconnect(
-    origin: Origin,
-    options: SendOptions,
-    node: string,
-  ): Promise<HttpConnection | undefined> {
-    const connection = await this.#connect(origin, options, true).catch(() => undefined);
-    if (connection?.node === node) return connection;
-    connection?.close();
-    options.signal?.throwIfAborted();
-    return undefined;
-  }
-
-  async #connect(
-    origin: Origin,
-    { signal, timeouts }: SendOptions,
-    isRetry = false,
-  ): Promise<HttpConnection> {
+  async #connect(origin: Origin, { signal, timeouts }: SendOptions): Promise<HttpConnection> {
     const timeout = new AbortController();
     const stopTimer = afterTimeout(this.#host, timeouts?.connectMs, () => {
       timeout.abort(new HttpError('connect-timeout', 'the server did not accept the connection'));
     });
     try {
       const either = AbortSignal.any(signal ? [signal, timeout.signal] : [timeout.signal]);
-      return new HttpConnection(
-        this.#host,
-        await this.#connectSocket(origin, either, isRetry),
-        'response',
-      );
+      return new HttpConnection(this.#host, await this.#connectSocket(origin, either), 'response');
     } finally {
       stopTimer();
     }

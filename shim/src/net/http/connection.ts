@@ -8,8 +8,8 @@ import { untilAny } from './wait.ts';
 
 /** What HTTP needs of a socket. */
 export type HttpSocket = Pick<ConnectedSocket, 'connection' | 'over' | 'close'> & {
-  /** The id of the peer's node, which a restart changes. */
-  readonly node?: string | undefined;
+  /** Resolves to false if the peer must not get even an idempotent request twice. It never rejects. */
+  readonly allowsRetry?: () => Promise<boolean>;
 };
 
 /** The end of the peer's stream. */
@@ -20,9 +20,8 @@ export class HttpConnection {
   readonly tcp: Connection;
   /** Whether bytes have arrived since {@link expect}. */
   hasAnswered = false;
+  readonly allowsRetry: HttpSocket['allowsRetry'];
   readonly #host: Host;
-  /** As that of its socket. */
-  readonly node: string | undefined;
   readonly #socket: HttpSocket;
   readonly #reads: 'request' | 'response';
   readonly #parser: MessageParser;
@@ -39,7 +38,7 @@ export class HttpConnection {
     this.#host = host;
     this.tcp = socket.connection;
     this.#socket = socket;
-    this.node = socket.node;
+    this.allowsRetry = socket.allowsRetry;
     this.#reads = reads;
     this.#parser = new MessageParser(host, reads);
   }

@@ -142,12 +142,6 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     return false;
   }
 
-  /** The id of the node at the other end of an open connection. */
-  nodeOf(connection: Connection): string | undefined {
-    const remote = this.#connections.get(connection);
-    return typeof remote === 'object' && 'peer' in remote ? remote.peer : undefined;
-  }
-
   /** A second has passed. */
   tick(): void {
     for (const [connection, remote] of [...this.#connections]) {
