@@ -87,10 +87,10 @@ export function temporaryRoot(
 /** The files that a takeover writes again. Writing those on named disks would undo the program's changes. */
 export function filesInMemory<Data>(
   options: Disks,
-  files: Readonly<Record<string, Data>> = {},
+  files: Readonly<Record<string, Data>> | undefined,
 ): Record<string, Data> {
   const mounts = mountsOf(options).sort((a, b) => a.path.length - b.path.length);
   const isInMemory = ([file]: [string, Data]): boolean =>
     mounts.findLast(({ path }) => path === '/' || file.startsWith(`${path}/`))?.disk === undefined;
-  return Object.fromEntries(Object.entries(files).filter(isInMemory));
+  return Object.fromEntries(Object.entries(files ?? {}).filter(isInMemory));
 }

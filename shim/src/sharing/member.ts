@@ -135,7 +135,6 @@ export class Member<View> {
       this.#channel.onmessage = ({ data }) => this.#onMessage(data);
     }
     this.#expect(this.#service.addresses(this.#view));
-    this.#greet();
     this.#campaign = this.#campaign.catch(() => undefined).then(() => this.#compete(signal));
   }
 
@@ -165,6 +164,8 @@ export class Member<View> {
     const over = AbortSignal.any([awake, this.#leaving.signal]);
     const isOver = (): boolean => over.aborted;
     while (!isOver()) {
+      // Not earlier: until its own last term has ended, this tab ignores the state of another.
+      this.#greet();
       const turn = new AbortController();
       const giveUp = (): void => turn.abort();
       awake.addEventListener('abort', giveUp);
