@@ -78,7 +78,9 @@ export async function firstStart<Options extends ServerOptions>(
       )));
   const earlier = isCopy ? { root: snapshot.disk, origin, isRestored: true } : undefined;
   const { isTakeover } = sharingOf(given);
-  const isSeeded = isTakeover === true && disk !== undefined;
+  // A seed that the server loads itself reaches only a new disk, which a takeover gets if the old one was deleted.
+  const loadsSeed = kind.seeds?.some((key) => kind.setUpKeys?.includes(key)) === true;
+  const isSeeded = isTakeover === true && disk !== undefined && !loadsSeed;
   const whole = await planOf(
     kind,
     isSeeded ? withoutSeeds(kind, options) : options,

@@ -3,6 +3,7 @@ import { specifierOf } from '../common/package-name.ts';
 import { startFields } from '../common/start-options.ts';
 import { DEFAULT_NETWORK, network, ServerSlot } from '../index.ts';
 import { JsonValue } from '../json.ts';
+import { locate } from '../stack/sources.ts';
 import { resourcesOf, Succession } from '../stack/succession.ts';
 import { guardClients } from './client-guards.ts';
 import { rethrowWithCode } from './errors.ts';
@@ -28,10 +29,13 @@ export async function startServer<Options extends ServerOptions>(
   for (const [key, member] of value.entries())
     if (key === 'shared' || key === 'signal') startFields[key](member);
   const options: ServerOptions = given;
-  const { remote, signal } = sharingOf(options);
+  const { remote, signal, isTakeover } = sharingOf(options);
   if (remote) return completed(kind, options, remote);
+  // A recipe sees what a stack has decided among its options.
+  const own =
+    SHARING in options ? { ...options, signal, shared: isTakeover !== undefined } : options;
   return await succession.start(resourcesOf(options), { ...options, signal }, () =>
-    options.shared === true ? share(kind, options) : launch(kind, options),
+    options.shared === true ? share(kind, options) : launch(kind, own),
   );
 }
 
@@ -42,15 +46,22 @@ async function share<Options extends ServerOptions>(
   validateOptions(kind, options);
   const { name } = kind.assets;
   const networkName = options.network ?? DEFAULT_NETWORK;
+  const { from } = options;
+  // A router may have changed the page's address by the time of a takeover.
+  const located = typeof from === 'string' && from !== '' && { from: locate(from).location };
   const { shareServer, runtime } = await ServerSlot.loadSharing(options.signal);
-  const remote = await shareServer(runtime, options, {
-    package: name,
-    network: networkName,
-    command: (kind.command ?? []).map((key): unknown => Reflect.get(options, key)),
-    sockets: network(networkName),
-    start: (placed, isTakeover) => launch(kind, { ...placed, [SHARING]: { isTakeover } }),
-    standBy: (placed) => ServerSlot.standBy(specifierOf(name), placed),
-  });
+  const remote = await shareServer(
+    runtime,
+    { ...options, ...located },
+    {
+      package: name,
+      network: networkName,
+      command: (kind.command ?? []).map((key): unknown => Reflect.get(options, key)),
+      sockets: network(networkName),
+      start: (placed, isTakeover) => launch(kind, { ...placed, [SHARING]: { isTakeover } }),
+      standBy: (placed) => ServerSlot.standBy(specifierOf(name), placed),
+    },
+  );
   return completed(kind, options, remote);
 }
 

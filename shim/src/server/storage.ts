@@ -244,7 +244,9 @@ export class Storage {
     const source = Promise.resolve(isUrl(prepared) ? await packagedDisk(prepared) : prepared);
     // A start that has timed out does not wait for it.
     source.catch(() => undefined);
-    await this.#uninterrupted(async () => this.#install(await source, from, to));
+    // Two steps, since a start that was aborted meanwhile must not write: another tab may have used the disk.
+    const disk = await this.#uninterrupted(() => source);
+    await this.#uninterrupted(() => this.#install(disk, from, to));
   }
 
   async #install(source: FrozenDisk, from: string, to: string): Promise<void> {
