@@ -20,7 +20,10 @@ import { assets } from '../shared/assets.ts';
 
 export type { Server, ServerClock, ServerFaults, ServerOptions, SimNode, Snapshot, SnapshotSource };
 
-/** The options of Mosquitto. With a named disk, `stop()` saves retained messages and sessions. */
+/**
+ * The options of Mosquitto. With a named disk, `stop()` saves retained messages and sessions. A shared broker saves
+ * them after each change, unless `config` has an `autosave_` setting.
+ */
 export interface MosquittoOptions extends ServerOptions {
   /** More lines of `mosquitto.conf`. Clients need no password, unless these set up authentication. */
   readonly config?: string;
@@ -78,6 +81,7 @@ async function recipe(options: MosquittoOptions, storage: Storage): Promise<Reci
     ...(listens ? [] : [['listener', String(port)] as const]),
     ...(isOpen ? [['allow_anonymous', 'true'] as const] : []),
     ...persistenceOf(settings, storage),
+    ...(options.shared === true ? autosaveOf(settings) : []),
   ];
   const all = replacement === undefined ? [...defaults, ...settings] : settings;
   const database = databaseOf(all);
@@ -127,6 +131,15 @@ function persistenceOf(settings: readonly Setting[], storage: Storage): Setting[
   // In memory, the file is for snapshots.
   const persists = storage.isPersistent(database) || storage.isInMemory(database);
   return [['persistence', String(persists)], ...location];
+}
+
+/** A tab that closes cannot save. No setting makes Mosquitto save a change before it acknowledges it. */
+function autosaveOf(settings: readonly Setting[]): Setting[] {
+  if (settings.some(([name]) => name.startsWith('autosave_'))) return [];
+  return [
+    ['autosave_on_changes', 'true'],
+    ['autosave_interval', '1'],
+  ];
 }
 
 function databaseOf(settings: readonly Setting[]): string {

@@ -47,6 +47,19 @@ suite('the package @backtab/mosquitto', async () => {
     await assert.rejects(add('persistence_file other.db'), { code: 'EBUSY' });
   });
 
+  test('a shared broker saves each change', longOnly, async () => {
+    await using server = await start({ disk: 'shared', shared: true });
+    await client('pub', server, '--retain', '-m', '21');
+    // It serves the next client after it has saved.
+    await logIn(server);
+    await server.faults.crash();
+    const received = client('sub', server, '-C', '1');
+    let isWaiting = true;
+    void received.then(() => (isWaiting = false));
+    await until(async () => (await client('pub', server, '-m', 'lost'), !isWaiting));
+    assert.equal(await received, '21\n');
+  });
+
   const mounted = (disk: string, config = '') => ({ mounts: { '/data': { disk } }, config });
   const disks: Record<string, Mosquitto.MosquittoOptions> = {
     'the option disk': { disk: 'broker' },
