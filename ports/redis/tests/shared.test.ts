@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { ServerProject } from '../../../release/servers/packed.ts';
+import { longOnly } from '../../../tests/support/settings.ts';
 import type * as redis from '../server.ts';
 
 const project = new ServerProject();
@@ -18,6 +19,14 @@ test('a shared server runs until its last handle is stopped', async () => {
   await writable.getWriter().write(Buffer.from('QUIT\r\n'));
   assert.equal(await new Response(readable).text(), '+OK\r\n');
   await second.stop();
+});
+
+test('a name whose default address is taken needs an ip', longOnly, async () => {
+  await using first = await start({ shared: true, name: 'db-14' });
+  const options = { shared: true, name: 'db-270' };
+  await assert.rejects(start(options), { code: 'EADDRINUSE' });
+  await using second = await start({ ...options, ip: '10.0.1.1' });
+  assert.notEqual(first.url, second.url);
 });
 
 test('an aborted start rejects with the reason, and frees its name', async () => {

@@ -36,7 +36,8 @@ export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[num
   /**
    * Runs one server for all tabs and workers of the origin, or for all callers in a thread of Node.js. Starts with the
    * same `network` and `name` get handles of the same server. The default name is that of its disk, or else of its
-   * package, and the default address follows from the name.
+   * package, and the default address follows from the name. About one pair of names in 57,000 gets the same address, so
+   * that the second fails with `EADDRINUSE`; give it an `ip`.
    *
    * - `stop()` releases only this handle. All other methods act on the server, so `kill()` ends it for every tab.
    * - Calls wait for up to `timeoutMs` during a takeover, which resets connections, faults and the clock.

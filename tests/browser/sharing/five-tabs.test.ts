@@ -125,6 +125,7 @@ test(`${server} has each acknowledged write once after ${rounds} rounds (seed ${
   const lost = acknowledged.filter((id) => !present.has(id));
   const repeated = stored.filter((id, index) => id === stored[index - 1]);
   assert.deepEqual({ lost, repeated, problems }, { lost: [], repeated: [], problems: [] });
+  assert.ok(takeovers > 0, 'the running tab was never found');
   t.diagnostic(
     `${takeovers} takeovers, ${acknowledged.length} of ${outcomes.size} writes acknowledged`,
   );

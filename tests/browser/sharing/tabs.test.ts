@@ -1,8 +1,11 @@
 /** The options `shared` and `signal` in a browser, for a server package, a program and a stack. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, afterEach, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { browserSetting } from '../../support/settings.ts';
+import { until } from '../../support/until.ts';
 import { run, RUNTIME, Site, untilIn } from './site.ts';
 
 const site = await Site.start(browserSetting(), 'redis');
@@ -99,6 +102,20 @@ test('a takeover applies neither from nor files again', async () => {
   );
 });
 
+test('a takeover finds a relative snapshot after the route has changed', async () => {
+  const first = await open(`const origin = await start({ network: net });
+    await redis(origin, 'SET n 5');
+    saved = await (await origin.snapshot()).bytes();`);
+  // cast: it is a list of bytes.
+  const saved = (await run(first, 'return [...saved]')) as number[];
+  writeFileSync(join(site.project.directory, 'seed.snapshot'), Uint8Array.from(saved));
+  const body = `${share(`from: 'seed.snapshot'`)} history.pushState(null, '', '/notes/1');`;
+  await run(first, body);
+  const second = await open(body);
+  await first.close();
+  await check(second, `redis(db, 'INCR n')`, ':6');
+});
+
 test('a remount always gets its server, and an aborted start rejects with the reason', async () => {
   const tab = await open(`remount = async (begin, delayMs, aborts) => {
     const controller = new AbortController();
@@ -172,6 +189,13 @@ test('an HTTP request in flight has an unknown outcome, and a later one waits fo
   await check(third, `failure(http('GET', 'web:81/'))`, /^undefined: cannot fetch/);
   await run(third, `await failure(http('POST', 'web/exit'))`);
   for (const tab of [second, third]) await check(tab, '(await web.exited).status', 3);
+});
+
+test('a request waits for a takeover, although it could use an idle connection', async () => {
+  const tab = await open(`${WEB} await http('PUT', 'web/a')`);
+  await open(WEB);
+  await run(tab, `await http('GET', 'web/')`);
+  await check(tab, `(web.kill(), await web.exited, http('GET', 'web/'))`, 'first\na\n');
 });
 
 test("each handle has a program's streams, and kill releases only its own", async () => {
@@ -255,6 +279,27 @@ test(
     await check(other, `redis(db, 'INCR n')`, ':4');
   },
 );
+
+test('after Back, a shared server has its data, whether or not the page was cached', async (t) => {
+  const body = `${share(`disk: 'a'`)} await db.command('PING');`;
+  const [first, second] = [await open(body), await open(body)];
+  let count = 0;
+  for (const [tab, other] of [
+    [first, second],
+    [first, second],
+    [second, first],
+  ] as const) {
+    await tab.goto(new URL('/other', tab.url()).href);
+    await check(other, `db.command('INCR', 'n')`, ++count);
+    await run(tab, 'setTimeout(() => history.back())');
+    const isBack = `return location.pathname === '/' && document.readyState === 'complete'`;
+    await until('the page is back', async () => (await run(tab, isBack).catch(String)) === true);
+    const wasCached = (await run(tab, `return 'db' in window`)) === true;
+    t.diagnostic(wasCached ? 'from the cache' : 'reloaded');
+    if (!wasCached) await run(await site.open(`test-${networks}`, tab), body);
+    await check(tab, `db.command('INCR', 'n')`, ++count);
+  }
+});
 
 test('a frozen tab hands its server over, also to a tab that opens later', inChromium, async () => {
   const first = await open(`${share()} ${STACK} await redis(db, 'INCR n')`);
