@@ -13,7 +13,7 @@ import { SignalWatchdog } from './signal-watchdog.ts';
 import { InputWriter, OutputReader } from './streams.ts';
 import type { FromWorker, ProgramSource, ServerStart, ToWorker } from '../common/protocol.ts';
 import { PAGE_LEFT } from '../common/page-left.ts';
-import { checkSignalName, startFields } from '../common/start-options.ts';
+import { checkSignalName, startFields, withAbsoluteUrls } from '../common/start-options.ts';
 import { reportDeath } from '../common/reach.ts';
 import { isFatal, signalBit, signalNumbers, type SignalName } from '../common/signals.ts';
 
@@ -116,7 +116,7 @@ function share(options: SpawnOptions): Node {
   const { source, argv0: file } = programSource(options.program);
   // The page's address may have changed by the time of a takeover.
   const program = source.kind === 'url' ? source.url : options.program;
-  return spawnShared({ ...options, program }, { network, file, spawn });
+  return spawnShared({ ...withAbsoluteUrls(options), program }, { network, file, spawn });
 }
 
 /** What a node is given that does not get a worker and locks of its own. */

@@ -1,6 +1,6 @@
 /** The `start` of every package: in this tab alone, or for all tabs. */
 import { specifierOf } from '../common/package-name.ts';
-import { startFields } from '../common/start-options.ts';
+import { startFields, withAbsoluteUrls } from '../common/start-options.ts';
 import { DEFAULT_NETWORK, network, ServerSlot } from '../index.ts';
 import { JsonValue } from '../json.ts';
 import { locate } from '../stack/sources.ts';
@@ -49,19 +49,16 @@ async function share<Options extends ServerOptions>(
   const { from } = options;
   // A router may have changed the page's address by the time of a takeover.
   const located = typeof from === 'string' && from !== '' && { from: locate(from).location };
+  const absolute = { ...withAbsoluteUrls(options), ...located };
   const { shareServer, runtime } = await ServerSlot.loadSharing(options.signal);
-  const remote = await shareServer(
-    runtime,
-    { ...options, ...located },
-    {
-      package: name,
-      network: networkName,
-      command: (kind.command ?? []).map((key): unknown => Reflect.get(options, key)),
-      sockets: network(networkName),
-      start: (placed, isTakeover) => launch(kind, { ...placed, [SHARING]: { isTakeover } }),
-      standBy: (placed) => ServerSlot.standBy(specifierOf(name), placed),
-    },
-  );
+  const remote = await shareServer(runtime, absolute, {
+    package: name,
+    network: networkName,
+    command: (kind.command ?? []).map((key): unknown => Reflect.get(options, key)),
+    sockets: network(networkName),
+    start: (placed, isTakeover) => launch(kind, { ...placed, [SHARING]: { isTakeover } }),
+    standBy: (placed) => ServerSlot.standBy(specifierOf(name), placed),
+  });
   return completed(kind, options, remote);
 }
 

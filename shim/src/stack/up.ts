@@ -1,6 +1,6 @@
 import { name } from '../common/description.ts';
 import { specifierOf } from '../common/package-name.ts';
-import { startFields } from '../common/start-options.ts';
+import { startFields, withAbsoluteUrls } from '../common/start-options.ts';
 import { abortable } from '../host/abortable.ts';
 import { RealHost } from '../host/real-host.ts';
 import { JsonValue, object, optional, type Reader } from '../json.ts';
@@ -76,6 +76,7 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
   readOptions(new JsonValue(options, ['options']));
   const { servers = {}, files = {}, network, signal } = options;
   const { source, location } = locate(file);
+  const absolute = withAbsoluteUrls(options);
   const all = withFiles(source, location, files);
   const loading = loadPlan(location, {
     source: { ...all, read: (at) => all.read(at, signal) },
@@ -92,8 +93,8 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
   const resources = placed.nodes.flatMap(({ description }) => resourcesOf(description));
   return await succession.start(resources, options, async () => {
     if (options.shared === true)
-      return await upShared(placed, packages, options, (resumed, own) =>
-        start(resumed, packages, { ...options, ...own }),
+      return await upShared(placed, packages, absolute, (resumed, own) =>
+        start(resumed, packages, { ...absolute, ...own }),
       );
     const pending = new AbortController();
     const abort = (): void => pending.abort(signal?.reason);

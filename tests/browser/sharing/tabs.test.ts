@@ -1,5 +1,6 @@
 /** The options `shared` and `signal` in a browser, for a server package, a program and a stack. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, test } from 'node:test';
@@ -102,14 +103,16 @@ test('a takeover applies neither from nor files again', async () => {
   );
 });
 
-test('a takeover finds a relative snapshot after the route has changed', async () => {
+test('a takeover finds its relative URLs after the route has changed', async () => {
   const first = await open(`const origin = await start({ network: net });
     await redis(origin, 'SET n 5');
     saved = await (await origin.snapshot()).bytes();`);
   // cast: it is a list of bytes.
   const saved = (await run(first, 'return [...saved]')) as number[];
   writeFileSync(join(site.project.directory, 'seed.snapshot'), Uint8Array.from(saved));
-  const body = `${share(`from: 'seed.snapshot'`)} history.pushState(null, '', '/notes/1');`;
+  execFileSync('tar', ['-cf', 'more.tar', 'package.json'], { cwd: site.project.directory });
+  const urls = `from: 'seed.snapshot', workerUrl: '.${RUNTIME}/worker.js', mounts: { '/more': { archive: 'more.tar' } }`;
+  const body = `${share(urls)} history.pushState(null, '', '/notes/1');`;
   await run(first, body);
   const second = await open(body);
   await first.close();
