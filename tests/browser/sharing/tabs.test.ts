@@ -17,6 +17,10 @@ const inChromium = {
   skip:
     site.browser.name !== 'chromium' && 'it needs the DevTools protocol, or a process for each tab',
 };
+// With a debugger, Gecko's WaitForIsDebuggerRegistered can lose its wake-up to the new worker's thread.
+const withNestedWorkers = {
+  skip: site.browser.name === 'firefox' && 'under WebDriver, `new Worker` in a worker can hang',
+};
 const tabs: Page[] = [];
 let networks = 0;
 
@@ -210,7 +214,7 @@ test("each handle has a program's streams, and kill releases only its own", asyn
   for (const tab of [second, third]) await check(tab, 'new Response(cat.stdout).text()', 'hello\n');
 });
 
-test('a worker shares a program with a page', async () => {
+test('a worker shares a program with a page', withNestedWorkers, async () => {
   const first = await open(WEB);
   await run(first, `await http('PUT', 'web/a')`);
   const second = await open(`const code = \`import { spawn } from '\${origin}${RUNTIME}/index.js';
