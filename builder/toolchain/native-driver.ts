@@ -18,7 +18,7 @@ const FLAGS = ['-std=c++20', '-O1', '-Wall', '-Wextra', '-fno-exceptions', '-fno
 
 /** The parts of the driver that act only on a whole program. */
 const LINKS_ONLY =
-  /^(common_initializers|component|earlier_objects|failing_calls|placement|system_wasm)\./;
+  /^(common_initializers|component|earlier_objects|failing_calls|input_order|placement|system_wasm)\./;
 
 /** The parts of the rewriter that the driver also uses for objects. */
 const ALSO_COMPILES =

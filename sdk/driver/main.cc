@@ -32,6 +32,7 @@
 #include "earlier_objects.h"
 #include "failing_calls.h"
 #include "header_cache.h"
+#include "input_order.h"
 #include "invalid_code.h"
 #include "ir_dumps.h"
 #include "jobs.h"
@@ -466,6 +467,8 @@ class Driver {
       return RunLinker(other, temporary_ / "other-messages");
     };
     int status = RunLinker(arguments, messages);
+    if (status == 0 && links_program_ && MoveObjectsBeforeArchives(arguments, Libraries()))
+      status = RunLinker(arguments, messages);
     while (status == 0 && links_program_) {
       std::vector<std::string> before = arguments;
       const bool initializes = AddCommonInitializers(arguments, Libraries(), temporary_, link);

@@ -159,6 +159,13 @@ test('a check for a function links without what the function needs', longOnly, a
   assert.match(stderr, /undefined symbol: g/);
 });
 
+test('a check for a function links with its library in front', async (t) => {
+  await assertAsNative(t, '$CC -c f.c; $AR rcs libf.a f.o; $CC -L. -lf check.c -lf', {
+    'check.c': 'char f(void); int main(void) { return f(); }',
+    'f.c': '#include <stdio.h>\nint f(int a, int b) { return puts("called") < 0; }',
+  });
+});
+
 test('a compilation needs an input but no TMPDIR, and writes its entry for -MJ', async (t) => {
   const cwd = temporaryDirectory(t);
   const source = join(programs, 'old_c/callees.c');
