@@ -26,7 +26,10 @@ bool MoveObjectsBeforeArchives(std::vector<std::string>& arguments,
   // The C library's code is valid only after this pass.
   const std::string whole = WithThreadLocalStorage(module, Symbols(module, map)).value_or(module);
   if (CheckModule(whole).empty()) return false;
-  std::stable_partition(first_archive, arguments.end(), is_object);
+  // clang finds a deprecated call in std::stable_partition of libstdc++ 12.
+  for (auto place = first_archive, each = first_archive; each != arguments.end(); ++each) {
+    if (is_object(*each)) place = std::rotate(place, each, each + 1);
+  }
   return true;
 }
 
