@@ -37,6 +37,8 @@ for (const option of ['--runtime=node', '--browser=chromium']) {
 
 test('what cannot be translated is refused, and nodes have names', () => {
   assert.deepEqual(run('--runtime=node', 'limits').trim().split('\n'), [
+    'second results true 3 0',
+    'time left {0 0}',
     `untranslated${' ENOSYS'.repeat(8)}`,
     'anonymous cannot allocate memory',
     `growth${' file too large'.repeat(3)}`,

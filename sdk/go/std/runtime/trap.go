@@ -47,7 +47,8 @@ func handleTrap(gp *g, pc, sp, kind uintptr) (budget uintptr) {
 	case result < 0 && result > -4096:
 		call.r1, call.r2, call.errno = ^uintptr(0), 0, uintptr(-result)
 	default:
-		call.r1, call.r2, call.errno = uintptr(result), 0, 0
+		// On amd64, the register of the second result still has the third argument.
+		call.r1, call.r2, call.errno = uintptr(result), call.c, 0
 	}
 	return 0
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"fmt"
 	"os"
+	"syscall"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -49,12 +50,23 @@ func main() {
 	check(os.Chdir(directory))
 	parts := []func(){files, vectors, locks, mappings, waiting, resources, children, rights, datagrams, libraries, web}
 	if len(os.Args) > 1 {
-		parts = []func(){limits}
+		parts = []func(){amd64, limits}
 	}
 	for _, part := range parts {
 		part()
 	}
 	show("done")
+}
+
+// These differ between processors, so this machine is no reference.
+func amd64() {
+	_, second, _ := unix.Syscall6(unix.SYS_GETPID, 1, 2, large, 4, 5, 6)
+	_, unchecked := unix.RawSyscallNoError(unix.SYS_GETPID, 1, 2, 3)
+	_, failed, _ := syscall.Syscall(unix.SYS_CLOSE, 999, 2, 3)
+	show("second results", second == large, unchecked, failed)
+	timeout := syscall.Timeval{Usec: 1000}
+	must(syscall.Select(0, nil, nil, nil, &timeout))
+	show("time left", timeout)
 }
 
 func limits() {
