@@ -9,6 +9,7 @@ import { spawn, type Node } from '../../shim/src/nodejs/index.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
 import { isSimulatedTest } from './build-directory.ts';
 import { encodeFrame, numberIn, readFrames, type Frame } from './frames.ts';
+import { givenServers } from './given-servers.ts';
 import { workerDirectory } from '../worker-files.ts';
 
 /** Resolves when the client has hung up, which kills a program that still runs. Never rejects. */
@@ -114,11 +115,13 @@ class Job {
     }
     // Programs that do not ask for their directory would take relative paths from the machine's root.
     const knowsDirectory = readFileSync(program).includes('initial-cwd');
+    const servers = givenServers(env);
     return spawn({
       program,
       argv0,
       args,
       env,
+      ...(servers && { connect: servers.connect, gateway: servers.gateway }),
       mounts: knowsDirectory ? { '/': { directory: '/' } } : {},
       terminal: {
         stdin: stdin === 't',

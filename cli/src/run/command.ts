@@ -14,6 +14,7 @@ import { copyInput, copyOutput } from '../common/output/stdio.ts';
 import { UserTerminal } from './user-terminal.ts';
 import { deferred } from '../common/deferred.ts';
 import { ToolError, toolStatus } from '../../../builder/errors.ts';
+import { givenServers } from '../../../builder/build-runner/given-servers.ts';
 import { checkMounts, readGuestFiles, writeOutputs } from './guest-files.ts';
 import type { MountOption, PathPair, Publication } from '../common/flags/options.ts';
 import { prepareProgram } from './program.ts';
@@ -45,14 +46,18 @@ export interface RunOptions
 
 /** The node that the options describe. @throws ToolError when they contradict each other */
 function describe({ program, args, env }: Invocation, options: RunOptions): NodeDescription {
+  // The user's own gateway would take their addresses for those of its machine.
+  const servers = options.gateway === undefined ? givenServers(process.env) : undefined;
+  const connect = [...options.connect, ...(servers?.connect ?? [])];
+  const given = Object.entries(process.env).filter(([name]) => servers?.variables.includes(name));
   const description = {
     ...nodeFieldsOf(options),
     argv0: options.argv0 ?? program,
     args,
-    env: { ...env, ...Object.fromEntries(options.env) },
+    env: { ...env, ...Object.fromEntries([...given, ...options.env]) },
     mounts: [...options.mount, ...options.archive, ...options.bind, ...options.tmp],
     cacheSize: options.cache,
-    connect: options.connect.length > 0 ? options.connect : undefined,
+    connect: connect.length > 0 ? connect : undefined,
     outputs: options.out.map(({ guest }) => guest),
     terminal: { stdin: isatty(0), stdout: isatty(1), stderr: isatty(2) },
   };

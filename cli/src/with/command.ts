@@ -12,6 +12,8 @@ import {
   readTemplates,
   type Templates,
 } from '../../../shim/src/tool.ts';
+import { givenServers, givingServers } from '../../../builder/build-runner/given-servers.ts';
+import { Gateways } from '../browser/client/gateways.ts';
 import { LinePrefixer } from '../common/output/line-prefixer.ts';
 import {
   errorCode,
@@ -62,16 +64,21 @@ export async function runWith(words: readonly string[], options: WithOptions): P
   forwardSignals(() => child);
 
   const servers: Servers = new Map();
+  const gateways = new Gateways([]);
   let status: number = toolStatus.failure;
   try {
     await startAll(requests, options, servers);
     const unwatch = watch(servers);
     restoreTerminalAtExit();
-    child = spawn(program, args, { stdio: 'inherit', env: environmentOf(servers, requests) });
+    const variables = variablesOf(servers, requests);
+    const forNodes = await admitNodes(servers, Object.keys(variables), gateways);
+    const env = { ...process.env, ...variables, ...forNodes };
+    child = spawn(program, args, { stdio: 'inherit', env });
     status = await statusOf(child, program);
     child = undefined;
     unwatch();
   } finally {
+    gateways.close();
     if (!(await stopAll(servers))) status ||= toolStatus.failure;
   }
   return status;
@@ -85,7 +92,7 @@ function splitVariables({ name, options: { variables, ...options } }: ServerRequ
   }
 }
 
-function environmentOf(servers: Servers, requests: readonly Request[]): NodeJS.ProcessEnv {
+function variablesOf(servers: Servers, requests: readonly Request[]): NodeJS.ProcessEnv {
   const targets = [...servers].map(([name, { url, env }], index) => ({
     name,
     url,
@@ -98,7 +105,23 @@ function environmentOf(servers: Servers, requests: readonly Request[]): NodeJS.P
     return path;
   };
   const settings = readSettings(process.env, process.cwd());
-  return { ...process.env, ...clientVariables(targets, settings, { directory, warn: report }) };
+  return clientVariables(targets, settings, { directory, warn: report });
+}
+
+/** Lets the programs that the command runs with backtab reach the servers, and those of an outer `with`. */
+async function admitNodes(
+  servers: Servers,
+  names: readonly string[],
+  gateways: Gateways,
+): Promise<NodeJS.ProcessEnv> {
+  const outer = givenServers(process.env);
+  // A user's own module may return any URL, and a host without a port would allow all of them.
+  const own = [...servers.values()]
+    .map(({ url }) => URL.parse(url)?.host ?? '')
+    .filter((host) => /^(localhost|(\d+\.){3}\d+|\[.+\]):[1-9]\d*$/.test(host));
+  const connect = [...(outer?.connect ?? []), ...own];
+  const variables = [...(outer?.variables ?? []), ...names];
+  return givingServers({ connect, variables, gateway: await gateways.urlFor(connect) });
 }
 
 /** Signals go to the command while it runs, and end the tool with its servers before and after that. */

@@ -19,9 +19,14 @@ export class Gateways {
   async complete(description: NodeDescription): Promise<NodeDescription> {
     const { connect, gateway } = description;
     if (connect === undefined || gateway !== undefined) return description;
+    return { ...description, gateway: await this.urlFor(connect) };
+  }
+
+  /** The URL of a gateway to these destinations alone. */
+  async urlFor(connect: readonly string[]): Promise<string> {
     const url = this.#urls.get(connect.join()) ?? (await this.#listen(connect));
     this.#urls.set(connect.join(), url);
-    return { ...description, gateway: url };
+    return url;
   }
 
   async #listen(connect: readonly string[]): Promise<string> {
