@@ -108,7 +108,7 @@ export const tiers: Record<string, Part[]> = {
     ),
     ...withLong(
       node('cli', '{builder,cli}/**/*', { cores: 0.75 }),
-      'cli/tests/{reports,signals,watch-builds,watch-pages} cli/src/bundle/{deploy,downloads}',
+      'cli/tests/{loopback,reports,signals,watch-builds,watch-pages} cli/src/bundle/{deploy,downloads}',
     ),
     ...withLong(
       node('network', 'tests/network/machines/!(raft) tests/network/outside/*', { cores: 0.5 }),

@@ -57,6 +57,10 @@ function addCommonOptions(command: Command): void {
         parsePublication,
       ),
     )
+    .option(
+      '--expose-loopback',
+      'let published ports and other nodes reach a server that listens on 127.0.0.1 or ::1',
+    )
     .option('--argv0 <name>', "the value of argv[0] (default: the program's path as written)")
     .option('--cwd <guest>', 'the working directory (default: /)')
     .addOption(repeatable('--env <name=value>', 'set an environment variable', parseVariable))

@@ -6,7 +6,7 @@
  */
 export const runnerOptions =
   `archive= argv0= bind= browser= cache= carrier= connect= credentials= cwd=
-  dir= disk= domain= durability= env= faults faults= file= gateway= headful http-port= ip=
+  dir= disk= domain= durability= env= expose-loopback faults faults= file= gateway= headful http-port= ip=
   max-instances= mount= name= network= no-persist no-save out= password-file= persist policy= publish=
   requests-per-instance= runtime= save= seed= seeds= storage= time-limit= timeout= tmp= token-file=
   debug debug-node= debug-wait fail-on= json= junit= processors= time-budget= trace watchdog=`

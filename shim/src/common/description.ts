@@ -180,6 +180,11 @@ export const nodeFields = {
    * the `https:` requests of wasi:http use the gateway, too.
    */
   gateway: optional(gatewayUrl),
+  /**
+   * Whether published ports and other nodes also reach the servers that the program binds to loopback.
+   * Their clients keep their own addresses. The default is false.
+   */
+  exposeLoopback: optional(boolean),
   /** The port on which a wasi:http handler listens. The default is 80. */
   httpPort: optional(integerFrom('a port from 1 to 65535', 1, 0xffff)),
   /**

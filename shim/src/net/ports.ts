@@ -3,15 +3,22 @@ import { randomUint32 } from '../host/random.ts';
 import {
   type Family,
   formatSocketAddress,
+  isLoopback,
   isWildcard,
+  loopbacks,
   sameAddress,
   type SocketAddress,
 } from './address.ts';
 import { NetError } from './errors.ts';
+import type { LoopbackServers } from './loopback.ts';
+import type { Outside } from './outside/outside.ts';
 
 /** Linux's range of ephemeral ports (net.ipv4.ip_local_port_range). */
 export const FIRST_EPHEMERAL = 32768;
 export const LAST_EPHEMERAL = 60999;
+
+/** How many ephemeral ports in a row are skipped for leading outside, as all of them may. */
+const MOST_SKIPPED = 32;
 
 /** How a socket shares its port with other sockets that ask for the same. Set before it is bound. */
 export interface Sharing {
@@ -42,9 +49,13 @@ export interface Binding<Owner> {
  */
 export class Ports<Owner extends PortOwner> {
   readonly #bindings = new Map<string, Binding<Owner>[]>();
+  readonly #loopback: LoopbackServers;
+  readonly #outside: Outside | undefined;
   #next: number;
 
-  constructor(host: Host) {
+  constructor(host: Host, loopback: LoopbackServers, outside: Outside | undefined) {
+    this.#loopback = loopback;
+    this.#outside = outside;
     this.#next = FIRST_EPHEMERAL + (randomUint32(host) % (LAST_EPHEMERAL - FIRST_EPHEMERAL + 1));
   }
 
@@ -119,6 +130,24 @@ export class Ports<Owner extends PortOwner> {
     return found[hashOf(source) % found.length];
   }
 
+  /** Like `find`, but a client from elsewhere may also get an exposed socket on loopback, or an explanation. */
+  findServer(
+    address: SocketAddress,
+    source: SocketAddress,
+    wanted: (owner: Owner) => boolean,
+  ): Owner | undefined {
+    const found = this.find(address, source, wanted);
+    if (found !== undefined || isLoopback(address.address)) return found;
+    // Published ports use IPv4, and many servers bind ::1 alone.
+    const local = [address.address.family, 'ipv6' as const]
+      .flatMap((family) => this.#at(family, address.port))
+      .find((binding) => isLoopback(binding.address.address) && wanted(binding.owner))?.address;
+    if (local === undefined) return undefined;
+    if (this.#loopback.areExposed) return this.find(local, source, wanted);
+    this.#loopback.refuse(local, source);
+    return undefined;
+  }
+
   /** All sockets that are bound to the address itself or to the wildcard. */
   findAll({ address, port }: SocketAddress): Owner[] {
     return this.#at(address.family, port)
@@ -160,6 +189,9 @@ export class Ports<Owner extends PortOwner> {
     for (let tried = FIRST_EPHEMERAL; tried <= LAST_EPHEMERAL; tried++) {
       const candidate = { address, port: this.#next };
       this.#next = this.#next === LAST_EPHEMERAL ? FIRST_EPHEMERAL : this.#next + 1;
+      // The program's own clients would not reach a server on such a port.
+      const host = this.#outside?.hostOf({ address: loopbacks.ipv4, port: candidate.port });
+      if (host !== undefined && tried < FIRST_EPHEMERAL + MOST_SKIPPED) continue;
       if (!this.#isTaken(candidate, families, () => true)) return candidate;
     }
     throw new NetError('EADDRINUSE', 'no ephemeral port is free');

@@ -18,6 +18,7 @@ import { answerInspections, type StackInfo } from './directory/inspection.ts';
 import type { LockHolder } from '../host/locks.ts';
 import type { Gateway } from './outside/gateway.ts';
 import { Outside, type OutsideOptions } from './outside/outside.ts';
+import { LoopbackServers } from './loopback.ts';
 import { Tunnel } from './outside/tunnel.ts';
 import type { Caller } from './tcp/callers.ts';
 import type { Clients } from './tcp/clients.ts';
@@ -58,6 +59,8 @@ export interface StackOptions {
   readonly policy?: Policy | undefined;
   /** What the node may reach outside of the browser; by default nothing. */
   readonly outside?: OutsideOptions | undefined;
+  /** By default, only the node itself reaches them. */
+  readonly loopback?: LoopbackServers;
   /** The address of a WebSocket by which clients of published ports come. */
   readonly tunnel?: string | undefined;
   /** Receives diagnostic messages of the network stack. By default they go to the console. */
@@ -132,8 +135,9 @@ export class Stack {
     }
     this.network = directory?.network;
     this.name = directory?.node.name;
-    this.#tcp = new TcpLayer(host, this.#uplink, this.#counters, access, outside);
-    this.#udp = new UdpLayer(host, this.#uplink, this.#counters, access, outside);
+    const loopback = options?.loopback ?? new LoopbackServers();
+    this.#tcp = new TcpLayer(host, this.#uplink, this.#counters, access, outside, loopback);
+    this.#udp = new UdpLayer(host, this.#uplink, this.#counters, access, outside, loopback);
     if (options?.tunnel !== undefined) {
       this.#tunnel = new Tunnel(host, options.tunnel, (port, caller) => this.call(port, caller));
     }

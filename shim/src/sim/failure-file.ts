@@ -45,7 +45,17 @@ const duration: Reader<number> = (value) => {
 
 const { args, env, ip, domain, policy, httpPort, maxInstances, requestsPerInstance } = nodeFields;
 
-const sharedFields = { args, env, ip, domain, policy, httpPort, maxInstances, requestsPerInstance };
+const sharedFields = {
+  args,
+  env,
+  ip,
+  domain,
+  policy,
+  httpPort,
+  maxInstances,
+  requestsPerInstance,
+  exposeLoopback: nodeFields.exposeLoopback,
+};
 
 const readNode = object({
   name: string,

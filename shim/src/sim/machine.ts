@@ -1,5 +1,7 @@
 import { formatAddress, hostAddress } from '../net/address.ts';
-import { Stack, type StackOptions } from '../net/stack.ts';
+import type { NodeDescription } from '../common/description.ts';
+import { LoopbackServers } from '../net/loopback.ts';
+import { Stack } from '../net/stack.ts';
 import type { Host } from '../host/host.ts';
 import { formatDuration } from './duration.ts';
 import type { FaultKind, FaultPoint, Injection, SimNode } from './model.ts';
@@ -119,11 +121,12 @@ export class Machine implements SimNode {
   }
 
   /** Joins the run's network with the product's own stack. */
-  joinNetwork(host: Host, options: Pick<StackOptions, 'domain' | 'policy'> = {}): Promise<Stack> {
+  joinNetwork(host: Host, options: Partial<NodeDescription> = {}): Promise<Stack> {
     return Stack.create({
       host,
       domain: options.domain,
       policy: options.policy,
+      loopback: new LoopbackServers(options.exposeLoopback),
       network: this.run.setup.network,
       name: this.name,
       ip: formatAddress(hostAddress('ipv4', this.number)),

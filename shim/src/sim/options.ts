@@ -16,6 +16,7 @@ type SpawnFields = Pick<
   | 'args'
   | 'cwd'
   | (typeof placeKeys)[number]
+  | 'exposeLoopback'
   | 'httpPort'
   | 'maxInstances'
   | 'requestsPerInstance'

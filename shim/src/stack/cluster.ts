@@ -159,7 +159,7 @@ const secretKeys = ['passwordFile', 'tokenFile', 'credentialsFile'] as const;
 
 /** The keys that a package decides for its server. */
 const programKeys = [
-  ...(['program', 'start', 'argv0', 'cwd', 'trace'] as const),
+  ...(['program', 'start', 'argv0', 'cwd', 'trace', 'exposeLoopback'] as const),
   ...(['httpPort', 'maxInstances', 'requestsPerInstance'] as const),
 ];
 

@@ -5,6 +5,7 @@ import type { Host } from '../host/host.ts';
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
+import { LoopbackServers } from '../net/loopback.ts';
 import { Stack } from '../net/stack.ts';
 import { loadLayer, locateLayers, type LayerUrls } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
@@ -238,12 +239,15 @@ export class WorkerNode {
       void this.#publisher?.close();
     });
     const { trace, network } = node;
-    // The console of a worker is invisible on the command line.
-    const warn = (message: string): void => {
-      console.warn(message);
+    const tell = (message: string): void => {
       const { stderr } = this.#outputs;
       const line = new TextEncoder().encode(`${message}\n`);
       if ((stderr.room() ?? 0) >= line.length) stderr.write(line);
+    };
+    // The console of a worker is invisible on the command line.
+    const warn = (message: string): void => {
+      console.warn(message);
+      tell(message);
     };
     const reaching = reachOf(node.carrier ?? 'broadcastchannel', {
       ...{ host, network, natsUrl },
@@ -276,7 +280,7 @@ export class WorkerNode {
         async (faults) =>
           (this.#mounts = await openMounts(node, { ...mounting, checkpoints }, faults)),
       ),
-      stack: faulty.then((faults) => this.#join(node, reaching, tunnel, faults)),
+      stack: faulty.then((faults) => this.#join(node, reaching, tunnel, tell, faults)),
       cli: {
         args: [node.argv0, ...node.args],
         // The kernel takes its host name from this variable, which containers have, too.
@@ -333,6 +337,7 @@ export class WorkerNode {
     node: NamedNode,
     reaching: Promise<Reach>,
     tunnel: string | undefined,
+    tell: (message: string) => void,
     faults?: FaultyParts,
   ): Promise<Stack> {
     const { network, name, ip, domain, policy, gateway, connect = [] } = node;
@@ -340,6 +345,7 @@ export class WorkerNode {
     const stack = await Stack.create({
       host: this.#host,
       ...{ network, name, ip, domain, policy, tunnel },
+      loopback: new LoopbackServers(node.exposeLoopback, tell),
       outside: gateway === undefined ? undefined : { gateway, connect },
       carrier: faults?.carrier ?? carrier,
       locks,

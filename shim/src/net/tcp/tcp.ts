@@ -21,6 +21,7 @@ import type { Counters } from '../counters.ts';
 import { shortToken } from '../directory/directory.ts';
 import { NetError } from '../errors.ts';
 import { type ControlFrame, encodeSyn } from '../frame.ts';
+import type { LoopbackServers } from '../loopback.ts';
 import type { Outside } from '../outside/outside.ts';
 import type { Access } from '../policy.ts';
 import { type Binding, Ports } from '../ports.ts';
@@ -87,6 +88,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   readonly #counters: Counters;
   readonly #access: Access;
   readonly #outside: Outside | undefined;
+  readonly #exposesLoopback: boolean;
   readonly #ports: Ports<TcpSocket>;
   readonly #callerPorts = new CallerPorts();
   readonly #connections = new Map<Connection, RemoteEnd>();
@@ -106,12 +108,14 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     counters: Counters,
     access: Access,
     outside: Outside | undefined,
+    loopback: LoopbackServers,
   ) {
+    this.#exposesLoopback = loopback.areExposed;
     this.#uplink = uplink;
     this.#counters = counters;
     this.#access = access;
     this.host = host;
-    this.#ports = new Ports(host);
+    this.#ports = new Ports(host, loopback, outside);
     this.#outside = outside;
     this.#closedListeners = new ClosedListeners(host);
   }
@@ -194,7 +198,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   startListening(socket: TcpSocket, binding: Binding<TcpSocket>): Promise<void> | undefined {
     this.#ports.checkShared(binding);
     const uplink = this.#uplink;
-    const visible = uplink === undefined ? [] : announced(uplink, binding);
+    const visible = uplink === undefined ? [] : announced(uplink, binding, this.#exposesLoopback);
     if (uplink === undefined || visible.length === 0) return undefined;
     for (const address of visible) this.#access.checkBind(address);
     return Promise.all(visible.map((address) => this.#announce(uplink, address, binding))).then(
@@ -211,7 +215,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   stopListening(binding: Binding<TcpSocket>): void {
     const uplink = this.#uplink;
     if (uplink === undefined) return;
-    for (const address of announced(uplink, binding)) {
+    for (const address of announced(uplink, binding, this.#exposesLoopback)) {
       const key = formatSocketAddress(address);
       const listeners = this.#announcements.get(key)?.listeners;
       listeners?.delete(binding);
@@ -294,7 +298,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
 
   /**
    * A client outside of the network asks for a connection. It seems to come from the network's last
-   * address, so it is no local client to a server, and reaches none that listens on loopback alone.
+   * address, so it is no local client to a server.
    *
    * @returns what withdraws the request while it waits for room in the backlog
    */
@@ -308,7 +312,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
       const port = this.#callerPorts.take();
       if (port === undefined) return;
       const remote = { address: hostAddress(local.address.family, MAX_HOST), port };
-      const listener = this.#ports.find(local, remote, (socket) => socket.listens);
+      const listener = this.#ports.findServer(local, remote, (socket) => socket.listens);
       if (listener?.admits !== true) {
         this.#callerPorts.release(port);
         if (listener === undefined) throw refused(local);
@@ -352,7 +356,11 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
       return;
     }
     // Others may see a listener before this node is told that it is one. They ask again.
-    const listener = this.#ports.find(syn.destination, syn.source, (socket) => socket.listens);
+    const listener = this.#ports.findServer(
+      syn.destination,
+      syn.source,
+      (socket) => socket.listens,
+    );
     if (listener === undefined) {
       this.#counters.handshakesRefused++;
       const wire = this.#answerWire(uplink, syn);
@@ -425,7 +433,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     local: SocketAddress,
     remote: SocketAddress,
   ): void {
-    const listener = this.#ports.find(remote, local, isListening);
+    const listener = this.#ports.findServer(remote, local, isListening);
     if (listener === undefined) throw refused(remote);
     if (!listener.admits) return;
     handshake.end();
@@ -545,7 +553,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   }
 
   #checkBind(place: Place): void {
-    const visible = this.#uplink === undefined ? [] : announced(this.#uplink, place);
+    const visible = this.#uplink === undefined ? [] : announced(this.#uplink, place, false);
     for (const address of visible) this.#access.checkBind(address);
   }
 }
@@ -618,14 +626,15 @@ function refused(remote: SocketAddress): NetError {
   return new NetError('ECONNREFUSED', `nothing listens on ${formatSocketAddress(remote)}`);
 }
 
-/** The addresses under which other nodes see a listener; none for one on loopback. */
+/** The addresses under which other nodes see a listener. */
 function announced(
   uplink: Uplink,
   { address: { address, port }, families }: Place,
+  exposesLoopback: boolean,
 ): readonly SocketAddress[] {
-  return isLoopback(address)
-    ? []
-    : families.map((family) => ({ address: uplink.address(family), port }));
+  if (isLoopback(address) && !exposesLoopback) return [];
+  const reached = isLoopback(address) ? new Set<Family>(['ipv4', ...families]) : families;
+  return [...reached].map((family) => ({ address: uplink.address(family), port }));
 }
 
 function isListening(socket: TcpSocket): boolean {

@@ -25,6 +25,7 @@ import {
   MAX_WINDOW,
 } from '../frame.ts';
 import { defaultMulticast, isDeliveredTo, type MulticastSettings } from './multicast.ts';
+import type { LoopbackServers } from '../loopback.ts';
 import type { Outside } from '../outside/outside.ts';
 import type { Access } from '../policy.ts';
 import { type Binding, Ports, type Sharing } from '../ports.ts';
@@ -234,7 +235,10 @@ export class UdpSocket {
 
   #check({ address }: SocketAddress): void {
     const families = this.#binding?.families ?? [this.family];
-    if (!families.includes(address.family)) {
+    const bound = this.#binding?.address.address;
+    // An exposed socket at ::1 answers clients that use IPv4.
+    const isExposed = this.#layer.exposesLoopback && bound !== undefined && isLoopback(bound);
+    if (!families.includes(address.family) && !(isExposed && address.family === 'ipv4')) {
       throw new NetError(
         'EAFNOSUPPORT',
         `an ${address.family} address for an ${this.family} socket`,
@@ -263,6 +267,7 @@ export class UdpLayer {
   readonly #counters: Counters;
   readonly #access: Access;
   readonly #outside: Outside | undefined;
+  readonly exposesLoopback: boolean;
   readonly #ports: Ports<UdpSocket>;
 
   constructor(
@@ -271,8 +276,10 @@ export class UdpLayer {
     counters: Counters,
     access: Access,
     outside: Outside | undefined,
+    loopback: LoopbackServers,
   ) {
-    this.#ports = new Ports(host);
+    this.exposesLoopback = loopback.areExposed;
+    this.#ports = new Ports(host, loopback, outside);
     this.#uplink = uplink;
     this.#counters = counters;
     this.#access = access;
@@ -297,7 +304,8 @@ export class UdpLayer {
         `${formatSocketAddress(address)} is not an address of this node`,
       );
     }
-    if (address.port !== 0 && !isLoopback(ip) && this.#uplink !== undefined) {
+    const isPrivate = isLoopback(ip) && !this.exposesLoopback;
+    if (address.port !== 0 && !isPrivate && this.#uplink !== undefined) {
       for (const family of families) {
         this.#access.checkBind({ address: this.#uplink.address(family), port: address.port });
       }
@@ -319,7 +327,9 @@ export class UdpLayer {
 
   /** The address that a datagram from a bound address to a destination comes from. */
   sourceFor(bound: SocketAddress, { address }: SocketAddress): SocketAddress {
-    if (!isWildcard(bound.address) && isUnicast(bound.address)) return bound;
+    const isExposed =
+      this.exposesLoopback && isLoopback(bound.address) && hostNumber(address) !== undefined;
+    if (!isWildcard(bound.address) && isUnicast(bound.address) && !isExposed) return bound;
     const { family } = address;
     const own = isLoopback(address) ? undefined : this.#uplink?.address(family);
     return { address: own ?? loopbacks[family], port: bound.port };
@@ -454,7 +464,7 @@ export class UdpLayer {
     const { source, destination } = datagram;
     const socket =
       this.#connected(destination, source) ??
-      this.#ports.find(destination, source, ({ remote }) => remote === undefined);
+      this.#ports.findServer(destination, source, ({ remote }) => remote === undefined);
     if (socket === undefined) unreachable();
     else if (!socket.deliver(datagram)) this.#counters.datagramsDropped++;
   }
