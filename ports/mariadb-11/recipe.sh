@@ -31,9 +31,9 @@ build() {
 
 programs() {
   compile -fno-exceptions -DWOLFSSL_USER_SETTINGS -c "$port/src/tls.cc"
-  # The server forks only to print a stack trace after a crash.
+  # The server forks only to print a stack trace after a crash. It stores to no large mapped file.
   cmake build -DCMAKE_PROJECT_MariaDB_INCLUDE="$port/src/headers.cmake" \
-    -DWITH_MYSQLD_LDFLAGS="-fno-processes $PWD/tls.o -Wl,--wrap=wolfSSL_EVP_PKEY_keygen -Wl,--wrap=wolfSSL_CTX_new -Wl,--wrap=new_VioSSLAcceptorFd"
+    -DWITH_MYSQLD_LDFLAGS="-fno-processes -fno-write-barriers $PWD/tls.o -Wl,--wrap=wolfSSL_EVP_PKEY_keygen -Wl,--wrap=wolfSSL_CTX_new -Wl,--wrap=new_VioSSLAcceptorFd"
   make -C build mariadbd
   mkdir "$out/mariadb-11"
   mv build/sql/mariadbd.wasm "$out/mariadb-11"

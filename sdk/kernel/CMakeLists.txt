@@ -11,7 +11,7 @@ list(FILTER shared_memory EXCLUDE REGEX "^testing/user_range")
 list(FILTER sources EXCLUDE REGEX "_test\\.cc$|^(gate|host|shared|testing)/|^base/heap\\.cc$")
 
 add_library(kernel STATIC EXCLUDE_FROM_ALL ${sources} gate/preemption.cc gate/switch_points.cc
-  host/simulator.cc)
+  host/holes.cc host/simulator.cc)
 target_include_directories(kernel PUBLIC .)
 target_compile_options(kernel PUBLIC -fno-exceptions -fno-rtti -O0 PRIVATE -ffunction-sections)
 # Without the brackets CMake would write an absolute path, and ccache would miss in other checkouts.

@@ -7,6 +7,8 @@
 #include "go_switches.h"
 #include "module_editor.h"
 #include "module_writer.h"
+#include "shared_memory_use.h"
+#include "write_barriers.h"
 
 namespace backtab {
 namespace {
@@ -33,7 +35,11 @@ class GoModule : ModuleEditor {
       if (problem_.empty()) problem_ = "the output of Go's linker is damaged; build it again";
       return std::nullopt;
     }
-    const std::string module = Write();
+    std::string module = Write();
+    if (std::optional<std::uint32_t> table; GoMayStoreToFiles(module_)) {
+      module =
+          WithWriteBarriers(module, {layout_, kernel::kLargeCards, true}, table).value_or(module);
+    }
     return WithBranchHints(module, {std::nullopt, {points_.budget}}).value_or(module);
   }
 
@@ -71,7 +77,8 @@ class GoModule : ModuleEditor {
     AddExport("backtab_enter", kFunctionExport, Add("enter", {std::string(4, kI32), ""}, code));
     code = std::string(1, 0);
     CallGo(code, "runtime.imageLayout");
-    AddExport("backtab:layout", kFunctionExport, Add("layout", {"", {kI32}}, code));
+    layout_ = Add("layout", {"", {kI32}}, code);
+    AddExport("backtab:layout", kFunctionExport, layout_);
     AddExport("__indirect_function_table", kTableExport, 0);
   }
 
@@ -235,6 +242,7 @@ class GoModule : ModuleEditor {
   std::string& problem_;
   std::vector<std::string_view> names_;
   std::uint64_t enter_kernel_ = 0;
+  std::uint64_t layout_ = 0;
   GoPoints points_{};
   GoSwitches stalls_{};
   std::map<std::string, std::uint64_t> access_points_;

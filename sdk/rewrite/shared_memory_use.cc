@@ -1,20 +1,40 @@
 #include "shared_memory_use.h"
 
 #include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
 
 #include "operand_tracker.h"
 
 namespace backtab {
 namespace {
 
+// Linux's values.
+constexpr std::uint32_t kProtectWrite = 2;
+constexpr std::uint32_t kMapShared = 1;
+constexpr std::uint32_t kMapPrivate = 2;
+constexpr std::uint32_t kMapAnonymous = 0x20;
+
+// Takes the protection or 0 if it is unknown, and the flags that are certain. A mapping without
+// access is there to be made writable.
+bool MayBeSharedAndWritable(std::uint32_t protection, std::uint32_t flags) {
+  return (flags & (kMapShared | kMapPrivate)) != kMapPrivate &&
+         (protection == 0 || (protection & kProtectWrite) != 0);
+}
+
 class SharedMappingFinder : OperandTracker {
  public:
-  SharedMappingFinder(std::string_view module, const Symbols& symbols, std::uint64_t mmap)
-      : OperandTracker(module), symbols_(symbols), mmap_(mmap) {}
+  SharedMappingFinder(std::string_view module, const Symbols& symbols, bool only_files)
+      : OperandTracker(module), symbols_(symbols), only_files_(only_files) {}
 
   bool Run() {
-    if (!Open() || !ReadFunctions()) return false;
-    return found_ || std::ranges::count(ReadTableEntries(), mmap_, &TableEntry::function) > 0;
+    mmap_ = symbols_.FindFunction("__mmap");
+    if (!mmap_) mmap_ = symbols_.FindFunction("mmap");
+    if (!mmap_ || !Open() || !ReadFunctions()) return false;
+    // SQLite takes the address, but stores only to small mappings.
+    if (found_ || only_files_) return found_;
+    return std::ranges::count(ReadTableEntries(), *mmap_, &TableEntry::function) > 0;
   }
 
  private:
@@ -34,33 +54,101 @@ class SharedMappingFinder : OperandTracker {
   }
 
   bool MayShare() const {
-    // Linux's values.
-    constexpr std::uint32_t kWritable = 2;
-    constexpr std::uint32_t kShared = 1;
-    constexpr std::uint32_t kPrivate = 2;
     constexpr std::uint32_t kLargestSmallMapping = 64 << 10;
     const Operand size = OperandBelow(4).value_or(Operand{});
     const Operand protection = OperandBelow(3).value_or(Operand{});
     const Operand flags = OperandBelow(2).value_or(Operand{});
-    // A mapping without access is there to be made writable.
-    const bool is_read_only = protection.kind == Operand::kConstant && protection.constant != 0 &&
-                              (protection.constant & kWritable) == 0;
+    // A descriptor that is a constant is 0 or -1, and only fills the place.
+    const bool is_anonymous = (flags.ones & kMapAnonymous) != 0 ||
+                              OperandBelow(1).value_or(Operand{}).kind == Operand::kConstant;
+    if (only_files_ && is_anonymous) return false;
     const bool is_small = size.kind == Operand::kConstant && size.constant <= kLargestSmallMapping;
-    return (flags.ones & (kShared | kPrivate)) != kPrivate && !is_read_only && !is_small;
+    return !is_small &&
+           MayBeSharedAndWritable(protection.kind == Operand::kConstant ? protection.constant : 0,
+                                  flags.ones);
   }
 
   const Symbols& symbols_;
-  const std::uint64_t mmap_;
+  const bool only_files_;
+  std::optional<std::uint64_t> mmap_;
+  bool found_ = false;
+};
+
+// Go stores the arguments of a call to its stack, a word for each.
+class GoMappingFinder : ModuleEditor {
+ public:
+  explicit GoMappingFinder(std::string_view module) : ModuleEditor(module) {}
+
+  bool Run() {
+    if (!Open()) return false;
+    for (const std::string_view name : FunctionNames()) kinds_.push_back(KindOf(name));
+    return ReadFunctions() && found_;
+  }
+
+ private:
+  // kMmap has the protection in word 3, as has kAnyCall. The flags follow it.
+  enum Kind : std::uint8_t { kOther, kWrapper, kMmap, kMmapInWord4, kAnyCall };
+
+  static Kind KindOf(std::string_view name) {
+    constexpr std::string_view kUnix = "golang.org_x_sys_unix.";
+    const std::size_t at = name.find(kUnix);
+    if (at == std::string_view::npos && !name.starts_with("syscall.")) return kOther;
+    if (name.ends_with("mapper_.Mmap") || name.ends_with(".MmapPtr")) return kMmapInWord4;
+    if (name.ends_with(".Mmap")) return kMmap;
+    return name.ends_with("Syscall6") ? kAnyCall : kWrapper;
+  }
+
+  void ReadFunction(std::size_t place, std::size_t end) override {
+    if (found_ || function_ >= kinds_.size() || kinds_[function_] != kOther)
+      return Skip(end - position_);
+    ModuleEditor::ReadFunction(place, end);
+  }
+
+  void ReadInstruction(std::size_t /*place*/, std::uint8_t opcode) override {
+    constexpr std::uint8_t kI64Store = 0x37;
+    const std::uint64_t value = std::exchange(constant_, 0);
+    if (opcode == kI64Constant) {
+      constant_ = static_cast<std::uint64_t>(SignedNumber());
+    } else if (opcode == kI64Store) {
+      Number();
+      const std::uint64_t word = Number() / sizeof value;
+      // The return address is larger.
+      if (word < words_.size() && value < 1U << 28)
+        words_[word] = static_cast<std::uint32_t>(value);
+    } else if (opcode == kCall) {
+      const std::uint64_t callee = Number();
+      found_ |= callee < kinds_.size() && MayStore(kinds_[callee]);
+      words_ = {};
+    } else {
+      Operands(opcode);
+    }
+  }
+
+  bool MayStore(Kind callee) const {
+    constexpr std::uint32_t kNumberOfMmap = 222;
+    if (callee < kMmap || (callee == kAnyCall && words_[0] != kNumberOfMmap)) return false;
+    const std::size_t protection = callee == kMmapInWord4 ? 4 : 3;
+    const std::uint32_t flags = words_[protection + 1];
+    return (flags & kMapAnonymous) == 0 && MayBeSharedAndWritable(words_[protection], flags);
+  }
+
+  std::vector<Kind> kinds_;
+  // What the last instruction has pushed, and the arguments so far. 0 stands for unknown.
+  std::uint64_t constant_ = 0;
+  std::array<std::uint32_t, 6> words_{};
   bool found_ = false;
 };
 
 }  // namespace
 
 bool MayShareMemory(std::string_view module, const Symbols& symbols) {
-  if (symbols.FindFunction("shmat")) return true;
-  std::optional<std::uint64_t> mmap = symbols.FindFunction("__mmap");
-  if (!mmap) mmap = symbols.FindFunction("mmap");
-  return mmap && SharedMappingFinder(module, symbols, *mmap).Run();
+  return symbols.FindFunction("shmat") || SharedMappingFinder(module, symbols, false).Run();
 }
+
+bool MayStoreToFiles(std::string_view module, const Symbols& symbols) {
+  return SharedMappingFinder(module, symbols, true).Run();
+}
+
+bool GoMayStoreToFiles(std::string_view module) { return GoMappingFinder(module).Run(); }
 
 }  // namespace backtab

@@ -103,7 +103,7 @@ std::string UnwindHelpers::BodyOfSave(char type, std::size_t count) const {
   }
   if (card_table_) {
     AppendInstruction(code, kGlobalGet, cursor_);
-    AppendMark(code, *card_table_);
+    AppendMark(code, *card_table_, kernel::kSmallCards);
   }
   return code;
 }

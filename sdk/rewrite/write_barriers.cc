@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "../kernel/gate/card_table.h"
 #include "../kernel/gate/interface.h"
 #include "atomic_access.h"
 #include "module_writer.h"
@@ -23,8 +22,8 @@ void AppendStoreOfMark(std::string& code, std::uint64_t address) {
   AppendNumber(code, address);
 }
 
-void AppendCardOfAddress(std::string& code) {
-  AppendConstant(code, kernel::kCardBits);
+void AppendCardOfAddress(std::string& code, kernel::CardFormat cards) {
+  AppendConstant(code, static_cast<std::int32_t>(cards.bits));
   AppendBytes(code, {kI32ShiftRight});
 }
 
@@ -101,8 +100,11 @@ class HeapFinder : ModuleEditor {
 
 class BarrierWriter : OperandTracker {
  public:
-  BarrierWriter(std::string_view module, std::uint64_t layout_function)
-      : OperandTracker(module), layout_function_(layout_function) {}
+  BarrierWriter(std::string_view module, const BarrierOptions& options)
+      : OperandTracker(module),
+        layout_function_(options.layout_function),
+        cards_(options.cards),
+        is_go_(options.is_go) {}
 
   std::optional<std::string> Run(std::optional<std::uint32_t>& card_table) {
     if (!Open() || !AddTable()) return std::nullopt;
@@ -134,16 +136,17 @@ class BarrierWriter : OperandTracker {
   bool AddTable() {
     constexpr std::uint64_t kUnit = 65536;
     constexpr std::uint64_t kMostUnits = 65536;
-    constexpr std::uint64_t kUnits = kernel::kCardTableSize / kUnit;
+    const std::uint64_t units = cards_.table_size() / kUnit;
     if (!Seek(kMemories) || Number() != 1) return false;
     const bool has_maximum = (Byte() & 1) != 0;
     const std::size_t place = position_;
     const std::uint64_t initial = Number();
-    const std::uint64_t first = (HeapFinder(module_, layout_function_).Run() + kUnit - 1) / kUnit;
-    if (first == 0 || first > initial || initial + kUnits >= kMostUnits) return false;
+    const std::uint64_t first =
+        is_go_ ? initial : (HeapFinder(module_, layout_function_).Run() + kUnit - 1) / kUnit;
+    if (first == 0 || first > initial || initial + units >= kMostUnits) return false;
     std::string limits;
-    AppendNumber(limits, initial + kUnits);
-    if (has_maximum) AppendNumber(limits, std::min(Number() + kUnits, kMostUnits));
+    AppendNumber(limits, initial + units);
+    if (has_maximum) AppendNumber(limits, std::min(Number() + units, kMostUnits));
     Replace(place, std::move(limits));
     table_ = static_cast<std::uint32_t>(first * kUnit);
     return true;
@@ -153,29 +156,29 @@ class BarrierWriter : OperandTracker {
     enum Local : std::uint8_t { kAddress, kSize };
     constexpr std::uint8_t kMemoryFill = 11;
     std::string code = {0, kLocalGet, kSize};
-    AppendConstant(code, kernel::kCardSize + 1);
+    AppendConstant(code, static_cast<std::int32_t>(cards_.card_size() + 1));
     AppendBytes(code, {kI32LessUnsigned, kIf, kNoResult, kLocalGet, kAddress});
-    AppendMark(code, table_);
+    AppendMark(code, table_, cards_);
     AppendBytes(code, {kElse, kLocalGet, kAddress});
-    AppendCardOfAddress(code);
+    AppendCardOfAddress(code, cards_);
     AppendConstant(code, static_cast<std::int32_t>(table_));
     AppendBytes(code, {kI32Add, kI32Constant, 1, kLocalGet, kSize});
-    AppendCardOfAddress(code);
+    AppendCardOfAddress(code, cards_);
     AppendBytes(code, {kI32Constant, 1, kI32Add, kBulkPrefix, kMemoryFill, 0, kEnd, kEnd});
     return code;
   }
 
   // Calls the original, and then moves the heap behind the table and signs that.
   std::string BodyOfLayout(std::string_view original) {
-    const auto end = static_cast<std::int32_t>(table_ + kernel::kCardTableSize);
+    const auto end = static_cast<std::int32_t>(table_ + cards_.table_size());
     std::string code = {1, 1, kI32};
     AppendInstruction(code, kCall, AddFunction("layout", SignatureOf(function_), original));
     AppendBytes(code, {kLocalTee, 0});
     AppendConstant(code, end);
     AppendAccess(code, kFirstStoreOpcode, kI32, offsetof(ImageLayout, heap_begin));
-    AppendConstant(code, end - static_cast<std::int32_t>(sizeof kernel::kCardTableSignature));
+    AppendConstant(code, end - static_cast<std::int32_t>(sizeof cards_.signature));
     AppendBytes(code, {kI64Constant});
-    AppendSignedNumber(code, kernel::kCardTableSignature);
+    AppendSignedNumber(code, static_cast<std::int64_t>(cards_.signature));
     AppendAccess(code, kFirstStoreOpcode, kI64, 0);
     AppendBytes(code, {kLocalGet, 0, kEnd});
     return code;
@@ -211,7 +214,7 @@ class BarrierWriter : OperandTracker {
     FollowMarks(opcode);
     position_ = place + 1;
     const std::optional<Store> store = ReadStore(opcode);
-    const std::string marks = store ? MarksFor(*store, place) : std::string();
+    const std::string marks = store && NeedsMarks(*store) ? MarksFor(*store, place) : std::string();
     position_ = place + 1;
     OperandTracker::ReadInstruction(place, opcode);
     // Behind the store, which has then shown that its address is valid.
@@ -290,7 +293,7 @@ class BarrierWriter : OperandTracker {
     // memory.init, memory.copy and memory.fill.
     if (opcode == kBulkPrefix && (second == 8 || second == 10 || second == 11)) {
       const Operand size = OperandBelow(0).value_or(Operand{});
-      const bool is_short = size.kind == Operand::kConstant && size.constant <= kernel::kCardSize;
+      const bool is_short = size.kind == Operand::kConstant && size.constant <= cards_.card_size();
       return Store{{kI32, kI32}, 0, is_short ? std::optional(size.constant) : std::nullopt};
     }
     if (opcode == kAtomicPrefix && AtomicAccess::IsOne(static_cast<std::uint8_t>(second))) {
@@ -303,6 +306,15 @@ class BarrierWriter : OperandTracker {
   Store ReadStoreOf(char type) {
     Number();
     return {{type}, Number(), static_cast<std::uint32_t>(SizeOf(type))};
+  }
+
+  // Neither static data nor a goroutine's stack can be in a mapped file.
+  bool NeedsMarks(const Store& store) const {
+    constexpr std::uint64_t kGoStackLocal = 1;
+    const std::optional<Operand> address = OperandBelow(store.operands.size());
+    if (!address || cards_.bits == kernel::kSmallCards.bits) return true;
+    if (address->kind == Operand::kConstant) return address->constant + store.offset >= table_;
+    return !is_go_ || address->kind != Operand::kLocal || address->local != kGoStackLocal;
   }
 
   // The code to follow the store at `place`.
@@ -322,12 +334,13 @@ class BarrierWriter : OperandTracker {
     // A local may point to the end of its card, so the second card that a mark covers is used up.
     const std::uint64_t first = address.constant + store.offset;
     const std::uint64_t last = local && *store.size > 0 ? first + *store.size - 1 : first;
-    for (std::uint64_t card = first / kernel::kCardSize; card <= last / kernel::kCardSize; ++card) {
+    for (std::uint64_t card = first / cards_.card_size(); card <= last / cards_.card_size();
+         ++card) {
       // An added local has another value at each store.
       if (local < first_local_ && !known_.Add({local, card})) continue;
       if (local) {
         AppendInstruction(code, kLocalGet, *local);
-        AppendCardOfAddress(code);
+        AppendCardOfAddress(code, cards_);
       } else {
         AppendConstant(code, 0);
       }
@@ -369,6 +382,8 @@ class BarrierWriter : OperandTracker {
   }
 
   const std::uint64_t layout_function_;
+  const kernel::CardFormat cards_;
+  const bool is_go_;
   std::uint32_t table_ = 0;
   std::uint64_t mark_range_ = 0;
 
@@ -382,14 +397,13 @@ class BarrierWriter : OperandTracker {
 
 }  // namespace
 
-std::optional<std::string> WithWriteBarriers(std::string_view module, const Symbols& symbols,
+std::optional<std::string> WithWriteBarriers(std::string_view module, const BarrierOptions& options,
                                              std::optional<std::uint32_t>& card_table) {
-  const std::optional<std::uint64_t> layout = symbols.FindFunction("backtab_layout");
-  return layout ? BarrierWriter(module, *layout).Run(card_table) : std::nullopt;
+  return BarrierWriter(module, options).Run(card_table);
 }
 
-void AppendMark(std::string& code, std::uint64_t card_table) {
-  AppendCardOfAddress(code);
+void AppendMark(std::string& code, std::uint64_t card_table, kernel::CardFormat cards) {
+  AppendCardOfAddress(code, cards);
   AppendStoreOfMark(code, card_table);
 }
 

@@ -1,6 +1,7 @@
 /** What Linux cannot be compared with: when stores to a mapping reach the disk, and what a mapping costs. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -13,7 +14,15 @@ import {
 } from '../../shim/src/disk/index.ts';
 import { tables } from '../../shim/src/disk/store/store.ts';
 import { testHost } from '../../shim/src/host/testing/hosts.ts';
-import { build, runProgram } from '../../tests/support/sdk.ts';
+import {
+  build,
+  drivers,
+  programs,
+  runOk,
+  runProgram,
+  temporaryDirectory,
+} from '../../tests/support/sdk.ts';
+import { longOnly, variants } from '../../tests/support/settings.ts';
 
 /** Standard input that ends when it is told to. */
 function heldInput() {
@@ -76,6 +85,25 @@ test('a large mapping takes memory by the size of its file', async (t) => {
   // To read 1 GiB once takes 262,144 of them.
   const faults = after.minorPageFault - before.minorPageFault;
   assert.ok(faults < 100_000, `${faults} page faults`);
+});
+
+for (const flag of variants(2, ['-O2', '-DSPAWN', '-DFORK', '-O0', '-fsimulation'])) {
+  test(`the holes of a mapped file take stores and cost nothing, with ${flag}`, async (t) => {
+    const program = join(temporaryDirectory(t), 'program.wasm');
+    const source = join(programs, 'sparse_mapping.c');
+    await runOk(drivers.cc, ['-O1', '-D_GNU_SOURCE', flag, source, '-o', program]);
+    const before = process.resourceUsage().minorPageFault;
+    const { stdout, stderr } = await runProgram(program);
+    assert.equal(stdout + stderr, 'done\n');
+    // To read the mapping once takes 524,288 of them.
+    const faults = process.resourceUsage().minorPageFault - before;
+    assert.ok(faults < 100_000, `${faults} page faults`);
+  });
+}
+
+test('stores to holes are also found without write barriers', longOnly, async (t) => {
+  const program = await build(t, 'sparse_mapping.c', ['-fno-write-barriers']);
+  assert.equal((await runProgram(program)).stdout, 'done\n');
 });
 
 for (const flags of [[], ['-DPROCESSES']]) {

@@ -4,6 +4,7 @@
 
 #include <cstring>
 
+#include "host/memory.h"
 #include "mm/protection.h"
 
 namespace kernel {
@@ -49,6 +50,8 @@ uint8_t* OpenWindow(UserAddress address, size_t /*size*/, WindowUse /*use*/) {
   return PointerTo(address);
 }
 
-void CloseWindow(uint8_t* /*window*/, UserAddress /*address*/, size_t /*filled*/) {}
+void CloseWindow(uint8_t* /*window*/, UserAddress address, size_t filled) {
+  host::MarkCards(address, filled);
+}
 
 }  // namespace kernel

@@ -196,6 +196,8 @@ class HostInode final : public Inode {
     return host::SyncFile(file, data_only);
   }
 
+  int32_t HostHandle() const override { return reader_; }
+
   void MarkStores(bool begins) override {
     if (IsSimulated()) host::MarkStores(handle(), begins);
   }

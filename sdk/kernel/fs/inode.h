@@ -116,6 +116,8 @@ class Inode : public RefCounted {
   // Encloses the writes, to any files, that stand for stores to shared mappings. Simulated disks
   // apply them together, and never fail them.
   virtual void MarkStores(bool begins);
+  // The host's handle for reading, or -1.
+  virtual int32_t HostHandle() const { return -1; }
   // The F_SEAL_ bits, or null if the file cannot have seals.
   virtual int* seals();
 

@@ -1,8 +1,16 @@
 #include "host/memory.h"
 
+#include <cstring>
+
+#include "gate/card_table.h"
+#include "gate/interface.h"
+
 // Defined by the linker.
 extern "C" char __heap_base;
 extern "C" char __heap_end;
+
+// In sdk/runtime/crt1.c. The rewriter makes it report the heap behind the card table.
+extern "C" [[gnu::weak]] const ImageLayout* backtab_layout();
 
 namespace kernel::host {
 
@@ -14,8 +22,23 @@ size_t MemorySize() {
   return units > kMostMemory / kMemoryUnit ? kMostMemory : units * kMemoryUnit;
 }
 
-size_t SpareMemoryBegin() { return reinterpret_cast<uintptr_t>(&__heap_base); }
-size_t SpareMemoryEnd() { return reinterpret_cast<uintptr_t>(&__heap_end); }
+size_t SpareMemoryBegin() {
+  const auto linked = reinterpret_cast<uintptr_t>(&__heap_base);
+  const uintptr_t begin = backtab_layout != nullptr ? backtab_layout()->heap_begin : linked;
+  // NOLINTNEXTLINE(performance-no-int-to-ptr)
+  if (begin != linked) card_table = reinterpret_cast<uint8_t*>(begin - kLargeCards.table_size());
+  return begin;
+}
+
+size_t SpareMemoryEnd() {
+  return reinterpret_cast<uintptr_t>(&__heap_end) +
+         (card_table != nullptr ? kLargeCards.table_size() : 0);
+}
+
+void MarkCards(uintptr_t address, size_t size) {
+  if (card_table == nullptr || size == 0) return;
+  std::memset(card_table + (address >> kLargeCards.bits), 1, (size >> kLargeCards.bits) + 1);
+}
 
 bool GrowMemory(size_t size) {
   return __builtin_wasm_memory_grow(0, size / kMemoryUnit) != SIZE_MAX;

@@ -24,6 +24,12 @@ size_t MemorySize();
 size_t SpareMemoryBegin();
 size_t SpareMemoryEnd();
 
+// The table of kLargeCards (gate/card_table.h), or null. SpareMemoryBegin sets it.
+inline constinit uint8_t* card_table = nullptr;
+
+// Marks a range for writes that pass no barrier, such as the host's.
+void MarkCards(uintptr_t address, size_t size);
+
 // Adds `size` bytes, a multiple of kMemoryUnit, at MemorySize(). Returns whether it could.
 bool GrowMemory(size_t size);
 

@@ -4,6 +4,7 @@
 #include <cstring>
 #include <utility>
 
+#include "host/holes.h"
 #include "mm/pages.h"
 #include "mm/protection.h"
 #include "mm/sparse.h"
@@ -20,9 +21,7 @@ constinit IntervalTree<MappedFile> mapped_files;
 
 int64_t KeyOf(FileId id) { return static_cast<int64_t>(id.inode % INT64_MAX); }
 
-void FreeCopy(Bytes copy) {
-  if (!copy.empty()) FreePages(copy.data(), copy.size());
-}
+Range PagesAround(size_t from, size_t to) { return {from - from % kPageSize, WholePages(to)}; }
 
 }  // namespace
 
@@ -55,7 +54,7 @@ FileView::FileView(MappedFile& file, Source source, PageHandle pages, size_t siz
 
 FileView::~FileView() {
   Leave();
-  FreeCopy(clean_);
+  clean_.Zero(0, size_);
 }
 
 void FileView::Enter() {
@@ -73,8 +72,12 @@ long FileView::Create(const Source& source, PageHandle pages, size_t size, bool 
   RETURN_IF_ERROR(file->size);
   const Ref<FileView> view = new FileView(*file, source, pages, size, false);
   RETURN_IF_ERROR(file->Flush(view->begin_offset(), view->end_offset()));
-  RETURN_IF_ERROR(view->ShowSize());
-  RETURN_IF_ERROR(view->Load(0, view->backed_));
+  view->ShowSize();
+  if (Status status; view->backed_ > kLargestRead) {
+    // Counting the blocks makes the host find the holes.
+    RETURN_IF_ERROR(source.inode->Stat(status));
+  }
+  RETURN_IF_ERROR(view->Load(0, view->backed_, Contents::kZeros));
   if (writable) RETURN_IF_ERROR(view->AllowWrites());
   backing = view;
   return 0;
@@ -91,12 +94,11 @@ Ref<FileView> FileView::PartAt(size_t at, PageHandle pages, size_t size) const {
 Ref<Backing> FileView::Split(UserAddress address) {
   const size_t at = address - pages_.start;
   const Ref<FileView> upper = PartAt(at, {pages_.segment, address}, size_ - at);
-  upper->clean_ = clean_.subspan(std::min(at, clean_.size()));
+  upper->clean_ = clean_.From(at);
   Leave();
   size_ = at;
   Enter();
   backed_ -= upper->backed_;
-  clean_ = clean_.first(clean_.size() - upper->clean_.size());
   return upper;
 }
 
@@ -125,9 +127,12 @@ long FileView::AllowWrites() {
   if (writable_) return 0;
   if (source_.shared) {
     if (!source_.may_write) return -EACCES;
-    RETURN_IF_ERROR(ReserveClean(backed_));
-    for (size_t at = 0; at < backed_; at += kPageSize) {
-      CopySparsely(&clean_[at], pages_.Peek(at, std::min(kPageSize, backed_ - at)));
+    // Nothing has cleared a flag so far, so the pages without one are zero.
+    Range rest = PagesAround(0, backed_);
+    for (Range run; !(run = pages_.FirstChanged(rest)).empty(); rest.begin = run.end) {
+      for (size_t at = run.begin; at < run.end; at += kPageSize) {
+        RETURN_IF_ERROR(clean_.Write(at, pages_.Peek(at, std::min(kPageSize, backed_ - at))));
+      }
     }
   }
   Leave();
@@ -165,25 +170,24 @@ long FileView::FlushRange(int64_t begin, int64_t end) {
 
 long FileView::ShowWrite(int64_t begin, int64_t end) {
   const size_t unchangeable = follows_file() ? 0 : WholePages(backed_);
-  RETURN_IF_ERROR(ShowSize());
+  ShowSize();
   return Load(std::max(PlaceOf(begin, backed_), unchangeable), PlaceOf(end, backed_));
 }
 
-long FileView::ShowSize() {
+void FileView::ShowSize() {
   const size_t backed = PlaceOf(file_->size, size_);
   const size_t committed = WholePages(backed_);
   if (backed < backed_) {
     ForgetRights();
     pages_.Zero(backed, committed - backed);
-    if (tracks_stores()) ZeroSparsely(clean_.subspan(backed, backed_ - backed));
+    clean_.Zero(backed, committed);
+    compared_ = std::min(compared_, backed);
   } else if (backed > backed_) {
-    if (tracks_stores()) RETURN_IF_ERROR(ReserveClean(backed));
     // Stores beyond the end of the file never become part of it.
     if (follows_file()) pages_.Zero(backed_, committed - backed_);
     pages_.Commit(committed, WholePages(backed) - committed);
   }
   backed_ = backed;
-  return 0;
 }
 
 size_t FileView::PlaceOf(int64_t offset, size_t limit) const {
@@ -191,66 +195,98 @@ size_t FileView::PlaceOf(int64_t offset, size_t limit) const {
       std::clamp<int64_t>(offset - source_.offset, 0, static_cast<int64_t>(limit)));
 }
 
-long FileView::ReserveClean(size_t size) {
-  if (size <= clean_.size()) return 0;
-  // With room to grow, or a file that is appended to would be copied again and again.
-  const size_t capacity = WholePages(size + std::min(clean_.size() / 2, size_ - size));
-  auto* const pages = static_cast<uint8_t*>(AllocatePages(capacity, Contents::kZeros));
-  if (pages == nullptr) return -ENOMEM;
-  CopySparsely(pages, clean_);
-  FreeCopy(std::exchange(clean_, Bytes(pages, capacity)));
-  return 0;
-}
-
-long FileView::Load(size_t from, size_t to) {
+long FileView::Load(size_t from, size_t to, Contents before) {
   if (from >= to) return 0;
   const Buffer buffer(std::min(to - from, kLargestRead));
   if (!buffer) return -ENOMEM;
   while (from < to) {
+    if (before == Contents::kZeros && to - from > kLargestRead) {
+      const int64_t offset = source_.offset + static_cast<int64_t>(from);
+      from = PlaceOf(host::SkipHole(source_.inode->HostHandle(), offset), to);
+      if (from == to) break;
+    }
     const long count =
         source_.inode->Read(buffer.bytes().first(std::min(to - from, buffer.size())),
                             source_.offset + static_cast<int64_t>(from), MayUnlock::kNo);
     // In other hosts, another process may have truncated the file.
     if (count <= 0) return count < 0 ? count : -EIO;
-    const ConstBytes piece = buffer.bytes().first(static_cast<size_t>(count));
-    pages_.Write(from, piece);
-    if (tracks_stores()) CopySparsely(&clean_[from], piece);
-    from += piece.size();
+    for (ConstBytes rest = buffer.bytes().first(static_cast<size_t>(count)); !rest.empty();) {
+      const ConstBytes page = rest.first(std::min(rest.size(), kPageSize - from % kPageSize));
+      if (tracks_stores()) RETURN_IF_ERROR(clean_.Write(from, page));
+      const bool stays_zero =
+          IsZero(page) && (before == Contents::kZeros || IsZero(pages_.Peek(from, page.size())));
+      if (!stays_zero) Show(from, page);
+      from += page.size();
+      rest = rest.subspan(page.size());
+    }
   }
   return 0;
 }
 
+void FileView::Show(size_t at, ConstBytes bytes) {
+  pages_.Write(at, bytes);
+  // For AllowWrites.
+  if (source_.shared && !writable_) pages_.SetChanged(PagesAround(at, at + bytes.size()), true);
+}
+
 long FileView::Store(size_t from, size_t to) {
-  while (tracks_stores() && from < to) {
-    const size_t end = from + std::min(kPageSize - from % kPageSize, to - from);
-    if (!AreEqual(pages_.Peek(from, end - from), &clean_[from]))
-      RETURN_IF_ERROR(StorePage(from, end));
-    from = end;
+  if (!tracks_stores() || from >= to) return 0;
+  size_t compared = 0;
+  Range rest = PagesAround(from, to);
+  pages_.CollectStores(rest);
+  for (Range run; !(run = pages_.FirstChanged(rest)).empty(); rest.begin = run.end) {
+    // Before the comparison, because other threads may store more meanwhile.
+    pages_.SetChanged(run, false);
+    for (size_t at = run.begin; at < run.end; at += kPageSize) {
+      if (const long result = StorePage(at, std::min(at + kPageSize, backed_)); result < 0) {
+        pages_.SetChanged({at, run.end}, true);
+        return result;
+      }
+    }
+    compared += run.size();
   }
+  if (to - from == backed_) compared_ = compared;
   return 0;
+}
+
+// Calls `visit` with the other views that show a range of the file.
+template <typename Visit>
+void FileView::ForEachFollower(int64_t offset, size_t size, Visit visit) {
+  for (const FileViews& views : file_->following_views()) {
+    for (FileView& other : views.In(offset, offset + static_cast<int64_t>(size))) {
+      if (&other != this) visit(other);
+    }
+  }
 }
 
 long FileView::StorePage(size_t from, size_t to) {
   ConstBytes changed = pages_.Peek(from, to - from);
-  for (; changed.front() == clean_[from]; ++from) changed = changed.subspan(1);
-  for (; changed.back() == clean_[to - 1]; --to) changed = changed.first(changed.size() - 1);
+  if (AreEqual(changed, clean_.Peek(from))) return 0;
+  uint8_t* clean = clean_.Edit(from);
+  if (clean == nullptr) return -ENOMEM;
+  for (; changed.front() == *clean; ++from, ++clean) changed = changed.subspan(1);
+  while (changed.back() == clean[changed.size() - 1]) changed = changed.first(changed.size() - 1);
   // Other threads may store more while the host writes.
   static constinit uint8_t snapshot[kPageSize] = {};
   const ConstBytes now(snapshot, changed.size());
   std::memcpy(snapshot, changed.data(), now.size());
   const int64_t offset = source_.offset + static_cast<int64_t>(from);
+  // Nothing may fail after the write.
+  bool has_memory = true;
+  ForEachFollower(offset, now.size(), [&](FileView& other) {
+    if (other.tracks_stores() && other.clean_.Edit(other.PlaceOf(offset, other.size_)) == nullptr)
+      has_memory = false;
+  });
+  if (!has_memory) return -ENOMEM;
   for (size_t done = 0; done < now.size();) {
     const long count = source_.inode->Write(now.subspan(done), offset + static_cast<int64_t>(done),
                                             MayUnlock::kNo);
     if (count <= 0) return count < 0 ? count : -EIO;
     done += static_cast<size_t>(count);
   }
-  for (const FileViews& views : file_->following_views()) {
-    for (FileView& other : views.In(offset, offset + static_cast<int64_t>(now.size()))) {
-      if (&other != this) other.ShowStores(offset, now, &clean_[from]);
-    }
-  }
-  std::memcpy(&clean_[from], snapshot, now.size());
+  ForEachFollower(offset, now.size(),
+                  [&](FileView& other) { other.ShowStores(offset, now, clean); });
+  std::memcpy(clean, snapshot, now.size());
   return 0;
 }
 
@@ -261,14 +297,16 @@ void FileView::ShowStores(int64_t offset, ConstBytes now, const uint8_t* before)
   if (begin == end) return;
   static constinit uint8_t contents[kPageSize] = {};
   std::memcpy(contents, pages_.Peek(begin, end - begin).data(), end - begin);
+  uint8_t* const clean = tracks_stores() ? clean_.Edit(begin) : nullptr;
   for (size_t at = begin; at < end; ++at) {
     const auto i = static_cast<size_t>(source_.offset + static_cast<int64_t>(at) - offset);
     if (now[i] == before[i]) continue;
     // Its own store to the same byte is still to be written, and may be the newer one.
-    if (!tracks_stores() || contents[at - begin] == clean_[at]) contents[at - begin] = now[i];
-    if (tracks_stores()) clean_[at] = now[i];
+    if (clean == nullptr || contents[at - begin] == clean[at - begin])
+      contents[at - begin] = now[i];
+    if (clean != nullptr) clean[at - begin] = now[i];
   }
-  pages_.Write(begin, {contents, end - begin});
+  Show(begin, {contents, end - begin});
 }
 
 }  // namespace kernel

@@ -1,6 +1,7 @@
 // Mappings of files. WebAssembly has no page faults, so a mapping is a copy of the file's range, a
 // view, and the calls that touch the file keep the two equal (mm/write_back.h). Stores to a shared
-// view are found by comparing it with a second, clean copy.
+// view are found by comparing it with a second, clean copy: the pages that write barriers have
+// marked (mm/card_marks.h), or all in a program without them.
 //
 // Other threads run, and may store to a view, during every read or write of its file.
 
@@ -15,8 +16,10 @@
 #include "base/list.h"
 #include "base/ref.h"
 #include "fs/inode.h"
+#include "mm/clean_copy.h"
 #include "mm/mappings.h"
 #include "mm/page_handle.h"
+#include "mm/pages.h"
 
 namespace kernel {
 
@@ -101,13 +104,15 @@ class FileView final : public Backing,
   // The bytes in which it looks for stores, and whether it does.
   size_t backed() const { return backed_; }
   bool tracks_stores() const { return source_.shared && writable_; }
+  // The bytes that the last flush of the whole view has compared.
+  size_t compared() const { return compared_; }
 
   // These take a range of the file, of which they use their part.
   long FlushRange(int64_t begin, int64_t end);
   long ShowWrite(int64_t begin, int64_t end);
 
   // Follows the file's size, taking what it has grown by for zeros.
-  long ShowSize();
+  void ShowSize();
 
  private:
   FileView(MappedFile& file, Source source, PageHandle pages, size_t size, bool writable);
@@ -125,10 +130,13 @@ class FileView final : public Backing,
   // The place of a file offset in the view, at most `limit`.
   size_t PlaceOf(int64_t offset, size_t limit) const;
 
-  long ReserveClean(size_t size);
-  long Load(size_t from, size_t to);
+  // `before` is what the pages have so far.
+  long Load(size_t from, size_t to, Contents before = Contents::kAny);
+  void Show(size_t at, ConstBytes bytes);
   long Store(size_t from, size_t to);
   long StorePage(size_t from, size_t to);
+  template <typename Visit>
+  void ForEachFollower(int64_t offset, size_t size, Visit visit);
   void ShowStores(int64_t offset, ConstBytes now, const uint8_t* before);
 
   Ref<MappedFile> file_;
@@ -139,7 +147,8 @@ class FileView final : public Backing,
   // The bytes that the file covers. Pages after them are not committed, and so cost nothing.
   size_t backed_ = 0;
   // What the file has in those bytes, followed by zeros, if the view tracks stores.
-  Bytes clean_;
+  CleanCopy clean_;
+  size_t compared_ = 0;
 };
 
 }  // namespace kernel

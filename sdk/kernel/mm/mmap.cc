@@ -9,6 +9,7 @@
 #include "fd/table.h"
 #include "fs/locks.h"
 #include "fs/path_file.h"
+#include "host/memory.h"
 #include "mm/file_view.h"
 #include "mm/heap_pages.h"
 #include "mm/mappings.h"
@@ -104,6 +105,19 @@ size_t DataBytes(UserAddress begin, UserAddress end) {
   return bytes;
 }
 
+// A log maps half of all addresses, shrinks that to its data, and maps as much again behind it. So
+// the heaps must not grow there meanwhile, and get room in front. Returns 0 for other mappings.
+UserAddress ReserveForLog(size_t size, int flags) {
+  constexpr size_t kSmallestLog = size_t{1792} << 20;
+  constexpr UserAddress kRoomForHeaps = size_t{768} << 20;
+  if (size < kSmallestLog || size > host::kMostMemory || (flags & MAP_ANONYMOUS) != 0) return 0;
+  for (UserAddress at = kRoomForHeaps; at <= host::kMostMemory - size;
+       at += PageRunAt(at, size).size) {
+    if (ReservePagesAt(at, size, Placement::kPreferred)) return at;
+  }
+  return 0;
+}
+
 // Reserves the pages of a new mapping, and sets `address` to them.
 long Place(UserAddress& address, size_t size, int flags) {
   if ((flags & MAP_FIXED_NOREPLACE) != 0) {
@@ -118,7 +132,8 @@ long Place(UserAddress& address, size_t size, int flags) {
   // Memory does not grow for the sake of a hint, except where a mapping is to be continued.
   address -= address % kPageSize;
   if (address == 0 || !IsUserRange(address - 1, 1) || !ReservePagesAt(address, size)) {
-    address = ReservePages(size);
+    address = ReserveForLog(size, flags);
+    if (address == 0) address = ReservePages(size);
   }
   return address != 0 ? 0 : -ENOMEM;
 }

@@ -141,6 +141,7 @@ void* AllocatePages(size_t size, Contents contents) {
   if (address == 0) return nullptr;
   reserved_bytes -= size;
   Commit(address, size, contents);
+  host::MarkCards(address, size);
   kernel_pages.Assign(PageOf(address), PageOf(address + size), true);
   return PointerTo(address);
 }

@@ -6,6 +6,7 @@
 #include <cstddef>
 
 #include "base/containers.h"
+#include "base/range.h"
 #include "base/user_memory.h"
 
 namespace kernel {
@@ -28,6 +29,12 @@ struct PageHandle {
   // These take committed bytes.
   void Write(size_t at, ConstBytes bytes) const;
   void Zero(size_t at, size_t size) const;
+
+  // The pages of a shared view have a flag for whether they may have changed. CollectStores sets it
+  // where the program may have stored since the last time. These take whole pages.
+  void CollectStores(Range places) const;
+  void SetChanged(Range places, bool changed) const;
+  Range FirstChanged(Range places) const;
 
   // Null where the kernel is linked into the program. The owner of the pages keeps it alive.
   Segment* segment;

@@ -22,6 +22,7 @@ bool ReservePagesAt(uintptr_t address, size_t size, Placement /*placement*/) {
 
 void CommitPages(uintptr_t address, size_t size, Contents contents) {
   page_allocator::Commit(address, size, contents);
+  host::MarkCards(address, size);
 }
 
 void ReleasePages(uintptr_t address, size_t size) {

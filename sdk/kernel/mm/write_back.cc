@@ -48,7 +48,7 @@ constinit ExitHook exit_hook{[] { FlushDiskFiles(); }};
 void ScheduleWriteBack() {
   Nanoseconds interval = kShortestInterval;
   for (const FileView& view : disk_views) {
-    interval += static_cast<Nanoseconds>(view.backed() / 1024) * kIntervalPerKibibyte;
+    interval += static_cast<Nanoseconds>(view.compared() / 1024) * kIntervalPerKibibyte;
   }
   write_back_timer.Start(last_write_back + interval);
 }
@@ -108,13 +108,12 @@ long AfterResize(Inode& inode, int64_t size) {
   MappedFile* const file = MappedFile::Find(inode);
   if (file == nullptr) return 0;
   const int64_t old_size = std::exchange(file->size, size);
-  long result = 0;
   for (const FileViews& views : file->all_views()) {
     for (FileView& view : views.In(std::min(old_size, size), std::max(old_size, size))) {
-      result = std::min(result, view.ShowSize());
+      view.ShowSize();
     }
   }
-  return result;
+  return 0;
 }
 
 long BeforeSync(Inode* inode) {

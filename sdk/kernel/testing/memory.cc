@@ -34,6 +34,8 @@ size_t SpareMemoryBegin() { return 3 * kMemoryUnit + 100; }
 
 size_t SpareMemoryEnd() { return kInitialSize; }
 
+void MarkCards(uintptr_t /*address*/, size_t /*size*/) {}
+
 bool GrowMemory(size_t size) {
   // NOLINTNEXTLINE(performance-no-int-to-ptr)
   void* const end = reinterpret_cast<void*>(MemoryStart() + memory_size);

@@ -1,5 +1,6 @@
 /** Lets a program read its own call stack. sdk/rust/backtrace has the other end, and the formats. */
 import { CoreModule } from './core-module.ts';
+import { generatedModule } from './generated-modules.ts';
 import { ModuleBuilder } from './module-builder.ts';
 import { behindWrapper, TrapDetails, type CoreInstance } from './trap-details.ts';
 import { getParams, op, valueType } from './wasm-encoder.ts';
@@ -64,12 +65,15 @@ class Backtraces {
 
 /** A table takes only functions of WebAssembly. */
 function toWasm(call: (...args: number[]) => number): unknown {
-  const params = Array.from({ length: call.length }, () => valueType.i32);
-  const signature = { params, results: [valueType.i32] };
-  const module = new ModuleBuilder();
-  const code = [...getParams(params), op.call, ...module.importFunction('call', signature)];
-  module.define({ ...signature, code, exportAs: 'call', frameName: OWN_FRAME });
-  return new WebAssembly.Instance(module.compile(), { '': { call } }).exports.call;
+  const adapter = generatedModule(`slot of ${call.length}`, () => {
+    const params = Array.from({ length: call.length }, () => valueType.i32);
+    const signature = { params, results: [valueType.i32] };
+    const module = new ModuleBuilder();
+    const code = [...getParams(params), op.call, ...module.importFunction('call', signature)];
+    module.define({ ...signature, code, exportAs: 'call', frameName: OWN_FRAME });
+    return module.encode();
+  });
+  return new WebAssembly.Instance(adapter, { '': { call } }).exports.call;
 }
 
 /** Puts a function into an instance's table, if it has an export of that name to tell where. */

@@ -72,7 +72,7 @@ Ref<AddressSpace> AddressSpace::Fork() {
 bool AddressSpace::ShouldSeparateChild(size_t private_bytes) {
   const size_t shared_bytes = SharedBytes();
   return shared_bytes < private_bytes / 2 ||
-         (image_->has_write_barriers() && private_bytes >= kSmallestLargeProcess &&
+         (image_->has_mirrors() && private_bytes >= kSmallestLargeProcess &&
           shared_bytes / kMostSharedPerPrivate <= private_bytes &&
           shared_bytes <= kMostReplicated / (image_->CountBusyInstances() + 1));
 }
@@ -85,7 +85,7 @@ Instance& AddressSpace::InstanceForChild() {
     if (private_bytes > kLargestSmallProcess) {
       if (instance == nullptr) instance = image_->NewInstance();
       // With write barriers, the parent's instance has nearly all of the child's bytes in place.
-      if (instance == nullptr && !image_->has_write_barriers()) {
+      if (instance == nullptr && !image_->has_mirrors()) {
         instance = image_->LeastUsedInstance();
       }
     }
@@ -102,7 +102,7 @@ bool AddressSpace::InheritFrom(AddressSpace& parent) {
   const bool alone = instance.spaces == 1;
   if (alone) {
     instance.Vacate(kAllAddresses);
-  } else if (!parent.HasSwapForCopies(image_->has_write_barriers() ? 1 : 2)) {
+  } else if (!parent.HasSwapForCopies(image_->has_mirrors() ? 1 : 2)) {
     return false;
   }
   idle_main_stack_.pointer = parent.private_segment().DeadPartOf(parent.idle_main_stack_).end;

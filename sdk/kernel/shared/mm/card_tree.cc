@@ -27,7 +27,7 @@ using Node = CardTree::Node;
 constexpr int kBitsPerLevel = 4;
 constexpr size_t kChildren = 1 << kBitsPerLevel;
 constexpr int kRootHeight = 6;
-static_assert(kRootHeight * kBitsPerLevel + kCardBits >= 32);
+static_assert(kRootHeight * kBitsPerLevel + kSmallCards.bits >= 32);
 
 struct Branch : Node, Allocated {
   Node* children[kChildren] = {};

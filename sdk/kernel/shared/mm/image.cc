@@ -62,12 +62,15 @@ void CopyToKernel(void* to, const Instance& instance, uintptr_t from, size_t siz
   host::Copy(host::KernelLocation(to), {instance.id(), from}, size);
 }
 
-// Returns 0 for a program without write barriers.
-uintptr_t FindCardTable(const Instance& instance, uintptr_t heap_begin) {
-  uint64_t signature = 0;
-  if (heap_begin <= kCardTableSize) return 0;
-  CopyToKernel(&signature, instance, heap_begin - sizeof signature, sizeof signature);
-  return signature == kCardTableSignature ? heap_begin - kCardTableSize : 0;
+// Returns null for a program without write barriers.
+const CardFormat* FindCardFormat(const Instance& instance, uintptr_t heap_begin) {
+  for (const CardFormat* const format : {&kSmallCards, &kLargeCards}) {
+    uint64_t signature = 0;
+    if (heap_begin <= format->table_size()) continue;
+    CopyToKernel(&signature, instance, heap_begin - sizeof signature, sizeof signature);
+    if (signature == format->signature) return format;
+  }
+  return nullptr;
 }
 
 // Counters that belong to no process are never copied, swapped or reset. They add up what all
@@ -124,10 +127,10 @@ Instance* Image::NewInstance() {
     return nullptr;
   }
   instance->leftovers = initialized_;
-  if (has_write_barriers()) {
-    instance->AddMirror(card_table_);
+  if (cards_ != nullptr) {
+    instance->AddCardTable(card_table(), *cards_);
     instance->NoteWrite({layout_.constants_begin, layout_.constants_end});
-    initialized_.ForEach({0, card_table_}, [&](RangeMap::Run run) {
+    initialized_.ForEach({0, card_table()}, [&](RangeMap::Run run) {
       if (run.value != 0) instance->NoteWrite(run);
     });
   }
@@ -156,8 +159,8 @@ bool Image::TakeSnapshot(Instance& instance) {
   initial->Discard(constants);
   initial->Discard(stack);
   LeaveCountersToInstance(instance, *initial);
-  card_table_ = FindCardTable(instance, layout_.heap_begin);
-  if (has_write_barriers()) initial->Discard({card_table_, layout_.heap_begin});
+  cards_ = FindCardFormat(instance, layout_.heap_begin);
+  if (cards_ != nullptr) initial->Discard({card_table(), layout_.heap_begin});
   // Most of a large program's static data is zero, which needs no copy.
   constexpr size_t kStep = 16 * kPageSize;
   const Buffer buffer(kStep);

@@ -29,7 +29,7 @@ class Image : public RefCounted {
   // The static data that can change, and the main stack, as a new process has them.
   Segment& initial_memory() const { return *initial_; }
 
-  bool has_write_barriers() const { return card_table_ != 0; }
+  bool has_mirrors() const { return cards_ == &kSmallCards; }
   size_t CountBusyInstances() const;
 
   // These return null if there is no such instance.
@@ -43,10 +43,12 @@ class Image : public RefCounted {
 
  private:
   bool TakeSnapshot(Instance& instance);
+  uintptr_t card_table() const { return layout_.heap_begin - cards_->table_size(); }
 
   const host::ImageId id_;
   ImageLayout layout_{};
-  uintptr_t card_table_ = 0;
+  // Null without write barriers.
+  const CardFormat* cards_ = nullptr;
   Ref<Segment> initial_;
   // Where a new instance has bytes other than zero.
   RangeMap initialized_;

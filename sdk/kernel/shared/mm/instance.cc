@@ -76,6 +76,29 @@ void Instance::Zero(Range range) {
   NoteWrite(range);
 }
 
+void Instance::AddCardTable(uintptr_t table, CardFormat format) {
+  marks_ = {table, format, id_};
+  if (format.bits == kSmallCards.bits) mirror_.emplace(id_, table);
+}
+
+void Instance::ZeroHole(Range range) {
+  if (mirror_) return mirror_->Restore(range, *MakeRef<CardTree>());
+  marks_.ForEachMarked(range, [&](Range part) { host::Zero({id_, part.begin}, part.size()); });
+}
+
+void Instance::CollectStores(Range range) {
+  if (mirror_) mirror_->ForgetRecentMarks();
+  marks_.TakeNew(range, [&](Range rest) {
+    while (const Piece* const piece = FirstPieceIn(rest)) {
+      const Range common = Intersect(piece->addresses(), rest);
+      const size_t begin = piece->begin + (common.begin - piece->address);
+      if (piece->segment->is_file())
+        piece->segment->SetChanged({begin, begin + common.size()}, true);
+      rest.begin = common.end;
+    }
+  });
+}
+
 size_t Instance::IndexAfter(uintptr_t address) const {
   const auto is_before = [&](const Piece* piece) { return piece->addresses().end <= address; };
   return std::partition_point(pieces_.begin(), pieces_.end(), is_before) - pieces_.begin();
@@ -87,6 +110,11 @@ Piece* Instance::FirstPieceIn(Range range) const {
 }
 
 Instance::Run Instance::FirstRunIn(Range range) const {
+  if (!mirror_) {
+    const Range marked = marks_.FirstMarked(range);
+    if (marked.begin > range.begin) return {{range.begin, marked.begin}, true};
+    range = marked;
+  }
   const Range pages = {WholePages(range.begin), range.end - range.end % kPageSize};
   // Every run that is long enough has one of these pages.
   for (uintptr_t at = pages.begin; at < pages.end;
@@ -124,6 +152,8 @@ size_t Instance::CountData(Range range) {
 
 void Instance::AddPiece(Piece& piece) {
   if (mirror_) mirror_->NoteUse(piece.addresses());
+  // Not all stores to other memory mark large cards.
+  if (!mirror_ && !piece.segment->is_file()) NoteWrite(piece.addresses());
   pieces_.insert(pieces_.begin() + static_cast<ptrdiff_t>(IndexAfter(piece.address)), &piece);
 }
 

@@ -11,6 +11,7 @@
 #include "base/containers.h"
 #include "base/list.h"
 #include "host/instances.h"
+#include "mm/card_marks.h"
 #include "shared/mm/mirror.h"
 #include "shared/mm/range_map.h"
 
@@ -37,16 +38,23 @@ class Instance : public Allocated, public ListNode<> {
 
   bool GrowTo(uintptr_t end);
 
-  // Null unless the program has write barriers.
+  // Null unless the program has small cards.
   Mirror* mirror() { return mirror_ ? &*mirror_ : nullptr; }
-  void AddMirror(uintptr_t card_table) { mirror_.emplace(id_, card_table); }
+  void AddCardTable(uintptr_t table, CardFormat format);
 
   // Must accompany every write of the kernel to the instance.
   void NoteWrite(Range range) {
-    if (mirror_) mirror_->Mark(range);
+    if (mirror_) return mirror_->Mark(range);
+    if (marks_.table != 0) marks_.Mark(range);
   }
 
   void Zero(Range range);
+
+  // The same without a look at the pages that are known to be zero. It need not count as a store.
+  void ZeroHole(Range range);
+
+  // Passes the range's new marks on to the mapped files that they concern.
+  void CollectStores(Range range);
 
   // The first piece that lies in the range, at least in part; or null.
   Piece* FirstPieceIn(Range range) const;
@@ -91,6 +99,8 @@ class Instance : public Allocated, public ListNode<> {
   Image& image_;
   const host::InstanceId id_;
   size_t size_ = 0;
+  // Without a mirror, marks are never removed, and memory that has none is zero.
+  CardMarks marks_;
   std::optional<Mirror> mirror_;
   // In the order of their addresses.
   Vector<Piece*> pieces_;

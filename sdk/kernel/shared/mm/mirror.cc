@@ -194,6 +194,8 @@ void Mirror::Mark(Range range) {
   }
 }
 
+void Mirror::ForgetRecentMarks() { std::ranges::fill(marked_, 0); }
+
 bool Mirror::SaveCard(size_t card) {
   alignas(kCacheLine) static constinit uint8_t staged[kCardSize] = {};
   uint8_t* const own = contents_.FindUnshared(card);
@@ -204,7 +206,7 @@ bool Mirror::SaveCard(size_t card) {
 
 Ref<CardTree> Mirror::Save(Range range) {
   const Range cards = CardsAround(range);
-  std::fill(std::begin(marked_), std::end(marked_), 0);
+  ForgetRecentMarks();
   Scan scan(*this, cards);
   scan.Unmark();
   for (std::span<const size_t> batch; !(batch = scan.Next()).empty();) {
@@ -227,7 +229,7 @@ void Mirror::Restore(Range range, CardTree& snapshot) {
   Range whole = {range.end, range.end};
   if (!cards.empty()) {
     whole = AddressesOf(cards);
-    std::fill(std::begin(marked_), std::end(marked_), 0);
+    ForgetRecentMarks();
     // Processes that have run the same code have many equal cards. Looking for them takes as long
     // as copying them, and once is enough. A prime meets each pair of those that take turns.
     constexpr uint32_t kRestoresPerMerge = 13;

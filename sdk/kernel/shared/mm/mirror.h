@@ -26,6 +26,8 @@ class Mirror {
       : instance_(instance), table_(card_table) {}
 
   void Mark(Range range);
+  // Must accompany every other change to the card table.
+  void ForgetRecentMarks();
 
   // A snapshot of the range, for which only the marked cards are read. Null when there is no swap
   // space.

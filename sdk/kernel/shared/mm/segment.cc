@@ -11,6 +11,9 @@ namespace {
 
 using State = Piece::State;
 
+// Up to this size, a part of a mapped file is not worth a search for its holes and stores.
+constexpr size_t kLargestDenseFile = size_t{4} << 20;
+
 constinit uint32_t last_serial = 0;
 
 uint32_t NextSerial() {
@@ -48,18 +51,6 @@ Ref<CardTree> TakeSnapshot(const Piece& piece, Range part) {
   return mirror->Save(AddressesOf(piece, part));
 }
 
-// For a piece that has bytes, and is about to leave their place.
-void CopyToInstance(const Piece& piece, Instance& instance, Range target) {
-  if (instance.mirror() != nullptr && piece.address == target.begin) {
-    if (const Ref<CardTree> snapshot = TakeSnapshot(piece, piece)) {
-      if (piece.instance != nullptr) piece.instance->mirror()->NoteVacancy(target);
-      return instance.mirror()->Restore(target, *snapshot);
-    }
-  }
-  CopyPart({instance.id(), target.begin}, piece, piece);
-  instance.NoteWrite(target);
-}
-
 bool LiesAt(const Piece& piece, const Extent& extent) {
   return piece.instance == extent.residence.instance &&
          piece.address == extent.AddressOf(piece.begin);
@@ -76,6 +67,51 @@ bool BeginsWithZeros(const Piece& piece, Range& part) {
   const Instance::Run run = piece.instance->FirstRunIn(AddressesOf(piece, part));
   part.end = part.begin + run.size();
   return run.zeros;
+}
+
+// The same by a snapshot of the piece, in large steps and without reading the memory.
+bool BeginsWithHole(const Piece& piece, const CardTree& snapshot, Range& part) {
+  constexpr size_t kStep = size_t{64} << 10;
+  const Range addresses = AddressesOf(piece, part);
+  size_t zeros = 0;
+  while (zeros < part.size() && snapshot.Find((addresses.begin + zeros) / kCardSize) == nullptr) {
+    zeros += kCardSize - (addresses.begin + zeros) % kCardSize;
+  }
+  part.end = part.begin + std::min(std::max(zeros, kStep), part.size());
+  return zeros >= kStep;
+}
+
+// For a piece that has bytes, and is about to leave their place.
+void CopyToInstance(const Piece& piece, Instance& instance, Range target) {
+  if (instance.mirror() != nullptr && piece.address == target.begin) {
+    if (const Ref<CardTree> snapshot = TakeSnapshot(piece, piece)) {
+      if (piece.instance != nullptr) piece.instance->mirror()->NoteVacancy(target);
+      return instance.mirror()->Restore(target, *snapshot);
+    }
+  }
+  const bool overlaps =
+      piece.instance == &instance && !Intersect(piece.addresses(), target).empty();
+  const bool skips_holes =
+      piece.segment->is_file() && piece.size() > kLargestDenseFile && !overlaps;
+  const Ref<CardTree> snapshot = skips_holes ? TakeSnapshot(piece, piece) : nullptr;
+  for (Range part = piece; !part.empty(); part = {part.end, piece.end}) {
+    const bool zeros = snapshot ? BeginsWithHole(piece, *snapshot, part)
+                                : skips_holes && BeginsWithZeros(piece, part);
+    target.end = target.begin + part.size();
+    if (zeros) {
+      instance.ZeroHole(target);
+    } else {
+      CopyPart({instance.id(), target.begin}, piece, part);
+      instance.NoteWrite(target);
+    }
+    target.begin = target.end;
+  }
+}
+
+void ZeroFor(const Segment& segment, Instance& instance, Range addresses) {
+  if (segment.is_file() && addresses.size() > kLargestDenseFile)
+    return instance.ZeroHole(addresses);
+  instance.Zero(addresses);
 }
 
 void AddToSegment(Extent& extent) {
@@ -99,7 +135,7 @@ void Extent::CutAt(uintptr_t address) {
   AddToSegment(*this);
 }
 
-Segment::Segment() : serial_(NextSerial()) {}
+Segment::Segment(Kind kind) : serial_(NextSerial()), kind_(kind) {}
 
 Segment::~Segment() {
   while (!pieces_.empty()) Remove(*pieces_.back());
@@ -237,9 +273,17 @@ void Segment::Displace(const Piece& piece) {
   }
 }
 
+// For a part that is about to leave its place, and its marks with that.
+void Segment::KeepStores(const Piece& piece, Range part) {
+  if (!is_file() || piece.instance == nullptr) return;
+  if (part.size() <= kLargestDenseFile) return SetChanged(part, true);
+  CollectStores(part);
+}
+
 // The piece may be gone afterwards.
 void Segment::MoveTo(Piece& piece, Instance& instance, uintptr_t address) {
   const Range target = {address, address + piece.size()};
+  KeepStores(piece, piece);
   // What it overlaps of itself stays where it is until the copy.
   if (piece.instance == &instance) {
     const Range own = piece.addresses();
@@ -253,7 +297,7 @@ void Segment::MoveTo(Piece& piece, Instance& instance, uintptr_t address) {
   } else if (piece.state != State::kDead) {
     instance.leftovers.ForEach(target, [&](RangeMap::Run run) {
       if (run.value == 0 || (run.value == serial_ && piece.state == State::kAny)) return;
-      instance.Zero(run);
+      ZeroFor(*this, instance, run);
     });
   }
   Leave(piece, State::kInInstance);
@@ -285,6 +329,8 @@ void Segment::Place(Extent& extent, Range range) {
 }
 
 void Segment::SwapOut(Range range) {
+  if (is_file())
+    ForEachPart(range, [&](const Piece& piece, Range part) { KeepStores(piece, part); });
   while (Piece* const first = FirstIn(range)) {
     Range part = Intersect(*first, range);
     const bool dead = BeginsDead(part);
@@ -441,11 +487,30 @@ void Segment::Write(size_t offset, ConstBytes from) {
 void Segment::Zero(Range range) {
   ForEachPart(range, [&](Piece& piece, Range part) {
     if (piece.instance != nullptr) {
-      piece.instance->Zero(AddressesOf(piece, part));
+      ZeroFor(*this, *piece.instance, AddressesOf(piece, part));
     } else {
       Leave(Isolate(piece, part), State::kZeros);
     }
   });
+}
+
+void Segment::CollectStores(Range range) {
+  ForEachPart(range, [](const Piece& piece, Range part) {
+    if (piece.instance != nullptr) piece.instance->CollectStores(AddressesOf(piece, part));
+  });
+}
+
+void Segment::SetChanged(Range range, bool changed) {
+  changed_.Assign({range.begin - range.begin % kPageSize, WholePages(range.end)}, changed ? 1 : 0);
+}
+
+Range Segment::FirstChanged(Range range) const {
+  while (!range.empty()) {
+    const RangeMap::Run run = changed_.FirstIn(range);
+    if (run.value != 0) return {run.begin, run.end};
+    range.begin = run.end;
+  }
+  return range;
 }
 
 }  // namespace kernel

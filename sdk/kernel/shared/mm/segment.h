@@ -74,12 +74,16 @@ struct Extent : Range, IntervalNode, ListNode<Extent>, ListNode<Residence> {
 // Ranges are those of offsets.
 class Segment : public RefCounted {
  public:
-  Segment();
+  // kFile is for the pages of a shared view.
+  enum class Kind : bool { kAnonymous, kFile };
+
+  explicit Segment(Kind kind = Kind::kAnonymous);
   ~Segment() override;
 
   // Whether bytes had to be swapped out when there was no memory for them.
   bool lost() const { return lost_; }
 
+  bool is_file() const { return kind_ == Kind::kFile; }
   uint32_t serial() const { return serial_; }
   // By their offsets.
   IntervalTree<Extent>& extents() { return extents_; }
@@ -135,6 +139,11 @@ class Segment : public RefCounted {
   void Write(size_t offset, ConstBytes from);
   void Zero(Range range);
 
+  // As in mm/page_handle.h.
+  void CollectStores(Range range);
+  void SetChanged(Range range, bool changed);
+  Range FirstChanged(Range range) const;
+
  private:
   // The index of the first piece that ends after the offset.
   size_t IndexAfter(size_t offset) const;
@@ -162,13 +171,16 @@ class Segment : public RefCounted {
   // Cuts the range to its first part that is all live or all dead, and returns whether it is dead.
   bool BeginsDead(Range& range);
 
+  void KeepStores(const Piece& piece, Range part);
   void MoveTo(Piece& piece, Instance& instance, uintptr_t address);
   void Leave(Piece& piece, Piece::State state);
   void Displace(const Piece& piece);
   bool MakeWritable(Piece& piece);
 
   const uint32_t serial_;
+  const Kind kind_;
   bool lost_ = false;
+  RangeMap changed_;
   // In the order of their offsets.
   Vector<Piece*> pieces_;
   IntervalTree<Extent> extents_;

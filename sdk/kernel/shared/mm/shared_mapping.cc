@@ -104,7 +104,8 @@ long SharedMapping::AddFilePart(Range& rest, const FileView::Source& source, Ran
     rest.begin = AddPart(addresses, *oldest->pages().segment, offsets.begin, oldest).end;
     return 0;
   }
-  Part& part = AddPart({rest.begin, rest.begin + size}, *MakeRef<Segment>(), 0, nullptr);
+  Part& part =
+      AddPart({rest.begin, rest.begin + size}, *MakeRef<Segment>(Segment::Kind::kFile), 0, nullptr);
   Ref<Backing> view;
   RETURN_IF_ERROR(FileView::Create(source, {part.segment.get(), 0}, size, false, view));
   part.view = static_cast<FileView*>(view.get());

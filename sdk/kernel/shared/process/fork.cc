@@ -111,7 +111,7 @@ DIRECT_CALL(clone_process, (int flags, UserAddress address)) {
 // Whether each change to the memory that the caller has inherited makes its switches slower.
 DIRECT_CALL(prefers_new_pages, ()) {
   AddressSpace& memory = *Self().memory;
-  return memory.image().has_write_barriers() && memory.residence().instance->spaces > 1 ? 1 : 0;
+  return memory.image().has_mirrors() && memory.residence().instance->spaces > 1 ? 1 : 0;
 }
 
 }  // namespace kernel

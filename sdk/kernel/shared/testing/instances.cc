@@ -37,7 +37,7 @@ ImageLayout Layout(host::ImageId image) {
   layout.stack_pointer = kStackTop;
   layout.constants_begin = kConstants;
   layout.constants_end = kData;
-  layout.heap_begin = image == kImageWithBarriers ? kCardTable + kCardTableSize : kHeap;
+  layout.heap_begin = image == kImageWithBarriers ? kCardTable + kSmallCards.table_size() : kHeap;
   return layout;
 }
 
@@ -69,8 +69,8 @@ InstanceId Instantiate(ImageId image) {
   const ImageLayout layout = fake::Layout(image);
   std::memcpy(memory + LayoutAddress(0), &layout, sizeof layout);
   if (image == fake::kImageWithBarriers) {
-    std::memcpy(memory + layout.heap_begin - sizeof kCardTableSignature, &kCardTableSignature,
-                sizeof kCardTableSignature);
+    std::memcpy(memory + layout.heap_begin - sizeof kSmallCards.signature, &kSmallCards.signature,
+                sizeof kSmallCards.signature);
   }
   ++state.instances;
   ++state.instantiations;

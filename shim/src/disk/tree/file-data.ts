@@ -267,6 +267,12 @@ export abstract class FileData {
     return blocks.size * this.blockSize - missing;
   }
 
+  /** An offset up to which there are only zeros from this one on. {@link allocatedSize} finds them. */
+  skipHole(file: FileInode, offset: number): number {
+    const { allocation } = file;
+    return allocation?.isComplete ? nextData(allocation.blocks, this.blockSize, offset) : offset;
+  }
+
   // ---- for the tree too ----------------------------------------------------------------------
 
   protected checkWritable(): void {
@@ -539,4 +545,21 @@ function noSpace(): DiskError {
 /** The error for a size beyond {@link MAX_FILE_SIZE}. */
 export function tooLarge(): DiskError {
   return new DiskError('EFBIG', `a file cannot exceed ${MAX_FILE_SIZE} bytes`);
+}
+
+/** The first offset from this one on that lies in one of the blocks, or else Infinity. */
+export function nextData(
+  blocks: ReadonlySet<number> | ReadonlyMap<number, unknown>,
+  blockSize: number,
+  offset: number,
+): number {
+  const first = Math.floor(offset / blockSize);
+  let [probe, next] = [first, Infinity];
+  // Two searches take turns: one ends soon in a short hole, and the other if there are few blocks.
+  for (const index of blocks.keys()) {
+    if (blocks.has(probe)) return Math.max(offset, probe * blockSize);
+    probe++;
+    if (index >= first) next = Math.min(next, index);
+  }
+  return next * blockSize;
 }

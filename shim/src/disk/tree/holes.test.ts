@@ -50,6 +50,8 @@ for (const seed of seeds(10)) {
         await Promise.all(counting);
         counting = [];
         assert.equal(await disk.allocatedSize(file), written.size * blockSize, `step ${step}`);
+        const next = Math.min(...[...written].filter((other) => other >= index));
+        if (file.isSparse) assert.equal(disk.skipHole(file, index * blockSize), next * blockSize);
       }
     }
     await Promise.all(counting);

@@ -48,6 +48,8 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
   #mayHaveSetId: boolean;
   /** Only while the file is new. */
   #firstMode: FirstMode | undefined;
+  /** The file's time of change when it was one hole. */
+  #blankAtNs: bigint | undefined;
 
   /** It takes over the reference to the file. */
   constructor(mount: HostMount, file: HostFile, flags: number) {
@@ -103,7 +105,22 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
   setSize(size: number): void {
     if (!this.#file.initial.isFile() || (this.#flags & WRITE) === 0) throw failWith('invalid');
     if (!Number.isSafeInteger(size)) throw failWith('file-too-large');
-    attempt(() => fs.ftruncateSync(this.#writable().fd, size));
+    attempt(() => {
+      const wasEmpty = this.#file.stat().size === 0n;
+      fs.ftruncateSync(this.#writable().fd, size);
+      if (wasEmpty) this.#blankAtNs = this.#file.stat().ctimeNs;
+    });
+  }
+
+  /** Node.js cannot seek to data, and some file systems count no blocks for it. */
+  skipHole(offset: number): number {
+    try {
+      const { blocks, ctimeNs } = this.#file.stat();
+      return blocks === 0n && ctimeNs === this.#blankAtNs ? Infinity : offset;
+    } catch {
+      // The read reports it.
+      return offset;
+    }
   }
 
   sync(): Promise<void> {
@@ -392,6 +409,7 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
 
   /** The file, if it may be written, and made ready for that. */
   #writable(): HostFile {
+    this.#blankAtNs = undefined;
     const file = this.#file;
     if ((this.#flags & WRITE) === 0) throw failWith('bad-descriptor');
     if (!file.isOpen) throw failWith('no-such-device');

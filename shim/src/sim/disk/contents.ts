@@ -1,3 +1,5 @@
+import { nextData } from '../../disk/tree/file-data.ts';
+
 /** Bytes in a page of Linux's page cache, and in a block of the file system. */
 export const PAGE_SIZE = 4096;
 
@@ -44,6 +46,11 @@ export class Contents {
       done += count;
     }
     return into;
+  }
+
+  /** An offset up to which there are only zeros from this one on. */
+  skipHole(offset: number): number {
+    return nextData(this.#pages, PAGE_SIZE, offset);
   }
 
   /** Writes the bytes, and grows if they end beyond the size. */

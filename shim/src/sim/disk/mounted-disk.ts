@@ -45,6 +45,10 @@ export class MountedDisk extends Disk {
     this.touchAccessed(file);
   }
 
+  override skipHole(file: FileInode, offset: number): number {
+    return this.#nodeOf(file).data.contents.skipHole(offset);
+  }
+
   override write(file: FileInode, offset: number, bytes: Uint8Array): undefined {
     this.checkWritable();
     const { length } = bytes;

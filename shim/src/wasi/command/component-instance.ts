@@ -22,6 +22,7 @@ import { Threads } from '../../abi/threads.ts';
 import { Turns } from '../../abi/turns.ts';
 import { valueType } from '../../abi/wasm-encoder.ts';
 import { resourceKinds } from '../../generated/lowers.ts';
+import { attachHoles } from '../filesystem/holes.ts';
 import { PREVIEW_1, PROC_EXIT } from '../imports.ts';
 import { ProgramError, type ComponentProgram } from '../program.ts';
 
@@ -120,6 +121,7 @@ export class ComponentInstance {
       this.#bindThreads(instance, instantiated.exports);
       this.#guest(instance.component).chain.attach(instantiated.exports);
       attachBacktraces(instantiated);
+      attachHoles(instantiated.exports, this.#guest(instance.component).handles);
       this.#core.attachMemories();
       this.#host.instantiated(instantiated);
       const start = this.#core.startOf(instance);

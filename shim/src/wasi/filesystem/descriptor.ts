@@ -217,6 +217,10 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
     return findSpace(this.#mount.host);
   }
 
+  skipHole(offset: number): number {
+    return this.#inode.type === 'file' ? this.#disk.skipHole(this.#inode, offset) : offset;
+  }
+
   protected allocatedSize(pathFlags: number, path: string): number | Promise<number> {
     return this.#pass(() => {
       const inode = path === '' ? this.#inode : this.#existing(path, lastLink(pathFlags));
