@@ -24,6 +24,7 @@
 #   rust-conda    an older Rust from conda-forge
 #   rust-oldest   the oldest Rust that backtab cargo supports, and Node.js, from conda-forge
 #   go-oldest     the oldest Go that backtab go supports, from conda-forge
+#   badger        a database in Go, for the tests
 #   go-libraries  common libraries of Go, for the tests
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   migration-tools  those of Debian, with which a test compares the option init

@@ -160,6 +160,12 @@ export const tiers: Record<string, Part[]> = {
       setup: ['go', 'go-libraries'],
       except: goFirst.files,
     }),
+    node('badger', 'tests/languages/go/badger/*', {
+      releaseOnly: true,
+      needs,
+      setup: ['go', 'badger'],
+      seconds: 150,
+    }),
     node('go-upstream', 'tests/languages/go/upstream/*', {
       releaseOnly: true,
       needs,

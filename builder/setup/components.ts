@@ -85,6 +85,11 @@ export const closures = {
     golang-golang-x-net-dev golang-google-protobuf-dev golang-github-mattn-go-sqlite3-dev`,
     /^golang-.*-(x-(sys|crypto|net|text)|compress|xxhash-v2|protobuf|sqlite3)-dev/,
   ),
+  badger: closure(
+    'badger',
+    'golang-github-dgraph-io-badger-dev',
+    /^golang-.*(dgraph.*|xxhash.*|farm|humanize|google-protobuf|flatbuffers|compress|x-(net|sys)|otel|auto-sdk|logr-.*)-dev/,
+  ),
   crates: closure(
     'crates',
     `librust-axum-dev librust-tokio-dev librust-socket2-dev librust-tokio-postgres-dev
@@ -247,6 +252,11 @@ export const developmentComponents: Record<string, Component> = {
   'go-libraries': {
     install: downloaded('go-libraries', 'some libraries of Go', (steps) =>
       unpackClosure(closures.goLibraries, steps.scratch('go-libraries')),
+    ),
+  },
+  badger: {
+    install: downloaded('badger', 'Badger', (steps) =>
+      unpackClosure(closures.badger, steps.scratch('badger')),
     ),
   },
   'go-oldest': { install: (steps) => fromConda(steps, 'go-oldest', 'go-nocgo=1.26') },
