@@ -29,12 +29,14 @@ class SharedMappingFinder : OperandTracker {
       : OperandTracker(module), symbols_(symbols), only_files_(only_files) {}
 
   bool Run() {
-    mmap_ = symbols_.FindFunction("__mmap");
-    if (!mmap_) mmap_ = symbols_.FindFunction("mmap");
-    if (!mmap_ || !Open() || !ReadFunctions()) return false;
+    std::optional<std::uint64_t> mmap = symbols_.FindFunction("__mmap");
+    if (!mmap) mmap = symbols_.FindFunction("mmap");
+    if (!mmap) return false;
+    mmap_ = *mmap;
+    if (!Open() || !ReadFunctions()) return false;
     // SQLite takes the address, but stores only to small mappings.
     if (found_ || only_files_) return found_;
-    return std::ranges::count(ReadTableEntries(), *mmap_, &TableEntry::function) > 0;
+    return std::ranges::count(ReadTableEntries(), mmap_, &TableEntry::function) > 0;
   }
 
  private:
@@ -70,7 +72,7 @@ class SharedMappingFinder : OperandTracker {
 
   const Symbols& symbols_;
   const bool only_files_;
-  std::optional<std::uint64_t> mmap_;
+  std::uint64_t mmap_ = 0;
   bool found_ = false;
 };
 
@@ -82,7 +84,9 @@ class GoMappingFinder : ModuleEditor {
   bool Run() {
     if (!Open()) return false;
     for (const std::string_view name : FunctionNames()) kinds_.push_back(KindOf(name));
-    return ReadFunctions() && found_;
+    // A function that is linked without a direct call is called as a value.
+    uncalled_ = kinds_;
+    return ReadFunctions() && (found_ || std::ranges::count(uncalled_, kMmap) > 0);
   }
 
  private:
@@ -117,7 +121,9 @@ class GoMappingFinder : ModuleEditor {
         words_[word] = static_cast<std::uint32_t>(value);
     } else if (opcode == kCall) {
       const std::uint64_t callee = Number();
-      found_ |= callee < kinds_.size() && MayStore(kinds_[callee]);
+      if (callee >= kinds_.size()) return;
+      found_ |= MayStore(kinds_[callee]);
+      uncalled_[callee] = kOther;
       words_ = {};
     } else {
       Operands(opcode);
@@ -133,6 +139,7 @@ class GoMappingFinder : ModuleEditor {
   }
 
   std::vector<Kind> kinds_;
+  std::vector<Kind> uncalled_;
   // What the last instruction has pushed, and the arguments so far. 0 stands for unknown.
   std::uint64_t constant_ = 0;
   std::array<std::uint32_t, 6> words_{};

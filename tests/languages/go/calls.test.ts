@@ -1,7 +1,7 @@
 /** The translation of system calls, and the standard packages that read the system's files. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { backtabCommand } from '../../../release/installed.ts';
@@ -49,4 +49,21 @@ test('what cannot be translated is refused, and nodes have names', () => {
     'canceled operation was canceled',
     'done',
   ]);
+});
+
+test('only programs that may store to a mapped file get write barriers', () => {
+  for (const [hasThem, call] of [
+    [true, 'syscall.Mmap(3, 0, 4096, 3, syscall.MAP_SHARED)'],
+    [true, 'unix.MmapPtr(3, 0, nil, 4096, unix.Getpid(), unix.MAP_SHARED)'],
+    [true, 'unix.Syscall6(unix.SYS_MMAP, 0, 4096, 3, unix.MAP_SHARED, 3, 0)'],
+    [true, 'value = unix.Mmap'],
+    [
+      false,
+      'unix.Mmap(3, 0, 4096, unix.PROT_READ, unix.Getpid()); unix.MmapPtr(-1, 0, nil, 4096, 3, 0x22)',
+    ],
+  ] as const) {
+    const text = `package main\nimport ("syscall"; "${SYS}/unix")\nvar value any = syscall.EIO + unix.EIO\nfunc main() { ${call} }`;
+    const built = project.write({ 'maps/main.go': text }).build('./maps');
+    assert.equal(readFileSync(built).includes('backtab:mark'), hasThem, call);
+  }
 });
