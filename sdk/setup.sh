@@ -26,6 +26,7 @@
 #   go-oldest     the oldest Go that backtab go supports, from conda-forge
 #   badger        a database in Go, for the tests
 #   go-libraries  common libraries of Go, for the tests
+#   gopls         the language server of Go, for the tests
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   migration-tools  those of Debian, with which a test compares the option init
 #   actionlint    the checker of the hosted CI workflow

@@ -157,7 +157,7 @@ export const tiers: Record<string, Part[]> = {
     node('go', 'tests/languages/go/*', {
       long,
       needs,
-      setup: ['go', 'go-libraries'],
+      setup: ['go', 'go-libraries', 'gopls'],
       except: goFirst.files,
     }),
     node('badger', 'tests/languages/go/badger/*', {
@@ -173,7 +173,7 @@ export const tiers: Record<string, Part[]> = {
       ports: ['shell'],
       seconds: 500,
     }),
-    node('go-oldest', 'tests/languages/go/{calls,command,libraries,runtime}', {
+    node('go-oldest', 'tests/languages/go/{calls,command,libraries,runtime,sqlite}', {
       releaseOnly: true,
       needs,
       setup: ['go-oldest', 'go-libraries'],

@@ -1,15 +1,16 @@
 /** The flags and variables with which the go command builds for backtab, merged with the user's. */
 import * as fs from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { crossDirectory, quote, runnerCommand } from '../cross.ts';
 import { digest, digestOfPath } from '../digest.ts';
 import { messageOf, ToolError } from '../errors.ts';
 import { linkerKey } from '../ports/keys.ts';
-import { openStore } from '../store.ts';
 import { joinQuoted, splitQuoted, wordOf, type Flag, type GoCommand } from './flags.ts';
 import type { ConfiguredGo } from './installation.ts';
-import { adaptLibraries } from './libraries.ts';
+import { adaptLibraries, type Build } from './libraries.ts';
 import { overlayOf } from './overlay.ts';
+import { pureSqlite } from './sqlite.ts';
+import { storedFile, storedLink } from './stored.ts';
 
 export interface Invocation {
   readonly program: string;
@@ -34,11 +35,24 @@ function refuseOtherModes(flags: Iterable<Flag>): void {
   throw new ToolError(`Go has no ${word} for WebAssembly; ${remedy}`);
 }
 
+/** Go would run the fuzzer without coverage, and pass each input through memory that processes share. */
+function refuseFuzzing(given: ReadonlyMap<string, string | undefined>): void {
+  if (!given.get('fuzz') && !given.get('test.fuzz')) return;
+  throw new ToolError(
+    'Go has no -fuzz for WebAssembly; fuzz with plain "go test", and "backtab go test" runs the inputs that it saves in testdata',
+  );
+}
+
+/** Projects with cgo ask for the C linker to get a static program, which ours is anyway. */
+const withGosLinker = ([name, value]: Flag): Flag => [
+  name,
+  name === 'ldflags' ? value?.replace(/(?<=-linkmode[= ]+['"]?)external/g, 'internal') : value,
+];
+
 /** Overlays do not apply in the module cache, where Go puts the toolchains that it downloads. */
 async function rootOutsideCache({ root, moduleCache }: ConfiguredGo): Promise<string> {
   if (!moduleCache || !root.startsWith(join(moduleCache, '/'))) return root;
-  const fill = (draft: string): void => fs.symlinkSync(root, join(draft, 'go'));
-  return join(await openStore().entry('go', digest(root), fill), 'go');
+  return await storedLink(root);
 }
 
 function usersOverlay(file: string): object {
@@ -51,10 +65,7 @@ function usersOverlay(file: string): object {
   }
 }
 
-async function storedFile(text: string): Promise<string> {
-  const fill = (draft: string): void => fs.writeFileSync(join(draft, 'file'), text);
-  return join(await openStore().entry('go', digest(text), fill), 'file');
-}
+const storedOverlay = (Replace: object): Promise<string> => storedFile(JSON.stringify({ Replace }));
 
 /** @param root - backtab's checkout or package */
 export async function goInvocation(
@@ -65,15 +76,19 @@ export async function goInvocation(
 ): Promise<Invocation> {
   const given = new Map([...go.defaultFlags, ...flags]);
   refuseOtherModes(given);
+  if (verb === 'test') refuseFuzzing(given);
   const GOROOT = await rootOutsideCache(go);
   const overlay = given.get('overlay');
   const theirs = overlay ? usersOverlay(overlay) : {};
   const port = await overlayOf({ ...go, root: GOROOT }, join(root, 'sdk/go/std'));
-  const clash = Object.keys(theirs).find((file) => resolve(file) in port);
-  if (clash) throw new ToolError(`backtab replaces ${clash} itself; remove it from ${overlay}`);
+  const refuseClash = (replaced: object): void => {
+    const clash = Object.keys(theirs).find((file) => resolve(file) in replaced);
+    if (clash) throw new ToolError(`backtab replaces ${clash} itself; remove it from ${overlay}`);
+  };
+  refuseClash(port);
   const ours = new Map([
     ['tags', [...(given.get('tags')?.match(/[^\s,'"]+/g) ?? []), ...TAGS].join()],
-    ['overlay', await storedFile(JSON.stringify({ Replace: { ...theirs, ...port } }))],
+    ['overlay', await storedOverlay({ ...theirs, ...port })],
     ['toolexec', joinQuoted(['bash', join(root, 'sdk/go/bin/toolexec')])],
   ]);
   if (/^(run|test)$/.test(verb) && (runner.length > 0 || !given.get('exec')))
@@ -81,7 +96,9 @@ export async function goInvocation(
       'exec',
       joinQuoted(runnerCommand(root, runner, () => crossDirectory(root, toolchain))),
     );
-  const kept = flags.filter(([name]) => !ours.has(name) && !/^(C|fsimulation)$/.test(name));
+  const kept = flags.filter(
+    ([name]) => !ours.has(name) && !/^(C|fsimulation|pure-sqlite)$/.test(name),
+  );
   const variables = {
     GOROOT,
     GOTOOLCHAIN: 'local',
@@ -93,20 +110,33 @@ export async function goInvocation(
     BACKTAB_GO_LINK_KEY: digest(linkerKey(toolchain), digestOfPath(join(root, 'sdk/go/bin'))),
     BACKTAB_GO_TOOLEXEC: splitQuoted(given.get('toolexec')).map(quote).join(' '),
   };
-  const words = [...ours, ...kept].map(wordOf);
-  const build = {
+  const words = (): string[] => [...ours, ...kept.map(withGosLinker)].map(wordOf);
+  const build = (): Build => ({
     program: go.command,
-    flags: words.filter((word) => OF_LIST.test(word)),
+    flags: words().filter((word) => OF_LIST.test(word)),
     variables,
-  };
+  });
+  const withTests = `-test=${/^(test|vet)$/.test(verb)}`;
+  const sqlite =
+    given.has('pure-sqlite') &&
+    (await pureSqlite(root, { ...go, root: GOROOT }, build(), [withTests, ...packages]));
+  if (sqlite) {
+    refuseClash(sqlite.overlay);
+    variables.GOROOT = sqlite.root;
+    const moved = Object.entries({ ...theirs, ...port }).map(([file, text]): [string, string] => [
+      file.startsWith(join(GOROOT, '/')) ? join(sqlite.root, relative(GOROOT, file)) : file,
+      text,
+    ]);
+    ours.set('overlay', await storedOverlay({ ...Object.fromEntries(moved), ...sqlite.overlay }));
+  }
   // A listing is how the user finds out what imports a package that cannot be built.
   const built = verb === 'list' && !given.has('export') ? ['unsafe'] : packages;
-  const adapted = adaptLibraries(build, [`-test=${verb === 'test'}`, ...built]);
+  const adapted = adaptLibraries(build(), [withTests, ...built]);
   const fallbacks = adapted.lines.join('\n');
   variables.BACKTAB_GO_LINK_KEY += digest(fallbacks);
   return {
     program: go.command,
-    args: [verb, ...words, ...adapted.flags, ...packages, ...others],
+    args: [verb, ...words(), ...adapted.flags, ...packages, ...others],
     variables: { ...variables, BACKTAB_GO_FALLBACKS: await storedFile(fallbacks) },
   };
 }

@@ -19,14 +19,17 @@ const lists = [
   'IgnoredGoFiles',
   'IgnoredOtherFiles',
   'Imports',
+  'TestImports',
+  'XTestImports',
 ] as const;
 
 /** What `go list` reports. */
-interface Package extends Partial<Record<(typeof lists)[number], string[]>> {
+export interface Package extends Partial<Record<(typeof lists)[number], string[]>> {
   ImportPath: string;
   Dir: string;
   Standard?: true;
   DepOnly?: true;
+  Module?: { Path: string; Version?: string; Dir?: string; GoMod?: string };
 }
 
 /** sdk/go/bin/toolexec has a substitute for these. */
@@ -38,6 +41,10 @@ const STUB =
 
 const REMEDY = 'use a library in pure Go, or a build tag that leaves this one out';
 
+/** mattn/go-sqlite3, or a fork of it. */
+export const isSqliteDriver = ({ ImportPath, CgoFiles = [] }: Package): boolean =>
+  /\/go-sqlite3(\/v\d+)?$/.test(ImportPath) && CgoFiles.includes('sqlite3.go');
+
 /** Errors are left for the build to report. */
 function list({ program, flags, variables }: Build, args: readonly string[], more = {}): string {
   // A listing is short, and would spend much of its time collecting garbage.
@@ -48,10 +55,10 @@ function list({ program, flags, variables }: Build, args: readonly string[], mor
   return String(spawnSync(program, ['list', '-e', ...flags, ...args], options).stdout);
 }
 
-function packagesOf(build: Build, args: readonly string[], more = {}): Package[] {
+export function packagesOf(build: Build, args: readonly string[], more = {}): Package[] {
   const text = list(
     build,
-    [`-json=ImportPath,Dir,Standard,DepOnly,${lists.join()}`, ...args],
+    [`-json=ImportPath,Dir,Standard,DepOnly,Module,${lists.join()}`, ...args],
     more,
   );
   // cast: `go help list` documents the fields.
@@ -74,8 +81,16 @@ const mayLackCgo = (packages: readonly Package[], targets: readonly string[]): b
   packages.some((it) => !it.GoFiles || has(it, it.IgnoredGoFiles, /\bcgo\b|["`]C["`]/));
 
 /** A program may never use the missing part, so only an empty package stops the build. */
-function checkCgo(withCgo: Package, pure: Package | undefined): void {
+function checkCgo(withCgo: Package, packages: ReadonlyMap<string, Package>): void {
   const { ImportPath, CgoFiles, GoFiles, DepOnly } = withCgo;
+  const pure = packages.get(ImportPath);
+  // A project may leave the driver out without cgo, and may then take another.
+  if (isSqliteDriver(withCgo) && (pure || !packages.has('modernc.org/sqlite/lib'))) {
+    console.error(
+      `backtab: warning: ${ImportPath} needs cgo, so it does not work in this build; use --pure-sqlite to build it on SQLite in pure Go`,
+    );
+    return;
+  }
   if (!CgoFiles || (!pure && DepOnly)) return;
   const fallback = without(pure?.GoFiles, GoFiles);
   if (fallback.length > 0 && !has(withCgo, fallback, STUB)) return;
@@ -103,7 +118,7 @@ export function adaptLibraries(
   );
   if (mayLackCgo([...packages.values()], targets)) {
     for (const it of packagesOf(build, ['-deps', ...targets], { CGO_ENABLED: '1' }))
-      checkCgo(it, packages.get(it.ImportPath));
+      checkCgo(it, packages);
   }
   const [flags, lines]: [string[], string[]] = [[], []];
   for (const [path, it] of packages) {

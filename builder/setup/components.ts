@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
+import { goSqlite } from '../go/sqlite-library.ts';
 import { link } from '../toolchain/configuration.ts';
 import { runTool } from '../toolchain/apt.ts';
 import {
@@ -90,6 +91,7 @@ export const closures = {
     'golang-github-dgraph-io-badger-dev',
     /^golang-.*(dgraph.*|xxhash.*|farm|humanize|google-protobuf|flatbuffers|compress|x-(net|sys)|otel|auto-sdk|logr-.*)-dev/,
   ),
+  goSqlite,
   crates: closure(
     'crates',
     `librust-axum-dev librust-tokio-dev librust-socket2-dev librust-tokio-postgres-dev
@@ -259,6 +261,7 @@ export const developmentComponents: Record<string, Component> = {
       unpackClosure(closures.badger, steps.scratch('badger')),
     ),
   },
+  gopls: { install: downloaded('gopls', 'gopls', (steps) => steps.fetchSid('gopls', 'gopls')) },
   'go-oldest': { install: (steps) => fromConda(steps, 'go-oldest', 'go-nocgo=1.26') },
   // The oldest that runs the tool.
   'node-20': { install: (steps) => fromConda(steps, 'node-20', 'nodejs=20.19') },

@@ -9,6 +9,10 @@ for (const [words, expected] of Object.entries({
   'test ./... --timeout 1s -tags a -args -tags b': '-timeout=1s -tags=a|./...|-args -tags b|',
   'test -json --json a --sim .': '-json|.||sim --json=a --test',
   'test --sim --jobs 2 --keep-going': '|||sim --jobs=2 --keep-going --test',
+  'test -test.v -test.short ./...': '-test.v -test.short|./...||',
+  'test -c --pure-sqlite a': '-c -pure-sqlite|a||',
+  'test . -noprofile -showflags -v': '-v|.|-noprofile -showflags|',
+  'vet -c 2 -printf.funcs Log -printf ./...': '-c=2 -printf.funcs=Log -printf|./...||',
   'build --sim -o a': '-o=a|||sim',
 })) {
   test(`go ${words} is divided into flags, packages, other words and a runner`, () => {

@@ -1,4 +1,5 @@
 /** Divides the words of `backtab go` between the go command and the command that runs the programs. */
+import { ToolError } from '../../../builder/errors.ts';
 import { flagOf, type Flag, type GoCommand } from '../../../builder/go/flags.ts';
 import {
   runnerOf,
@@ -9,10 +10,13 @@ import {
 
 /** The flags of the go command whose value may be the next word. */
 const withValue =
-  /^([Cfop]|\w+flags|(build|cover)mode|compiler|coverpkg|installsuffix|mod(file)?|overlay|pgo|pkgdir|tags|(tool)?exec|vet(tool)?|debug-.+|(test\.)?((bench|fuzz)(\w*time)?|\w+profile\w*|count|cpu|list|outputdir|parallel|run|shuffle|skip|timeout|trace))$/;
+  /^([Cfop]|(asm|gc|gccgo|ld)flags|(build|cover)mode|compiler|coverpkg|installsuffix|mod(file)?|overlay|pgo|pkgdir|reuse|tags|(tool)?exec|vet(tool)?|debug-.+|(test\.)?((bench|fuzz)(\w*time)?|(block|cover|cpu|mem|mutex)profile(rate|fraction)?|count|cpu|list|outputdir|parallel|run|shuffle|skip|timeout|trace))$/;
+
+/** Those of `go vet` and its analyzers. */
+const ofVetWithValue = /^(c|[\w.]+(funcs|stringmethods))$/;
 
 const withoutValue =
-  /^([acnvx]|[am]san|artifacts|benchmem|buildvcs|cover|failfast|fsimulation|fullpath|json|linkshared|modcacherw|race|short|trimpath|work)$/;
+  /^([acnx]|[am]san|buildvcs|cover|fsimulation|json|linkshared|modcacherw|pure-sqlite|race|trimpath|work|(test\.)?(artifacts|benchmem|failfast|fullpath|short|v))$/;
 
 /** Unlike cargo, Go has no use of its own for the last three. */
 const ours = [...runnerOptions, '--profile=', '--jobs=', '--keep-going'];
@@ -40,10 +44,13 @@ export function divideArguments(words: readonly string[], env: NodeJS.ProcessEnv
     } else if (/^--sim(=|$)/.test(word)) {
       isSimulated = true;
       rest.unshift(...(value?.match(/\S+/g) ?? []));
+    } else if (name === 'pure-sqlite' && value !== undefined) {
+      throw new ToolError('--pure-sqlite takes no value');
     } else if (verb === 'test' && /^(--|--?args)$/.test(word)) {
       others.push(word, ...rest.splice(0));
     } else if (word.startsWith('-')) {
-      if (withValue.test(name)) flags.push([name, value ?? rest.shift()]);
+      if (withValue.test(name) || (verb === 'vet' && ofVetWithValue.test(name)))
+        flags.push([name, value ?? rest.shift()]);
       // An unknown flag is the test's own, and must stay before its value.
       else if (verb === 'test' && !withoutValue.test(name)) others.push(word);
       else if (word !== '--') flags.push([name, value]);

@@ -18,5 +18,6 @@ export function goCommand(): Command {
   })
     .usage('<command> [go flags] [run or sim options] [packages] [args...]')
     .argument('[args...]')
+    .option('--pure-sqlite', 'build mattn/go-sqlite3 on SQLite in pure Go, without cgo')
     .option('--sim', 'link for "backtab sim", run programs with it, and take its options');
 }

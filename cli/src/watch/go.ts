@@ -46,6 +46,8 @@ export function goBuild({ root, toolchain, command }: GoProject, recorder: Recor
   let listing: Invocation | undefined;
   let last: { listed: string; invocation: Invocation } | undefined;
   return async ({ sources, signal }) => {
+    // Its overlay has copies of the project's files.
+    if (new Map(flags).has('pure-sqlite')) listing = last = undefined;
     if (listing === undefined) {
       const files = await outputOf(
         { program: go.command, args: ['env', 'GOMOD', 'GOWORK'] },

@@ -145,6 +145,8 @@ test('simulated tests have their files, and leave a failure that replays', (cont
 
 test('other build modes, other versions of Go and no Go get a remedy', (context) => {
   const project = scratchModule(context, hello);
+  for (const flag of ['-fuzz X', '-test.fuzz=X'])
+    assert.match(project.go(`test ${flag} .`, 125), /no -fuzz .*; fuzz with plain/);
   assert.match(project.go('test . -race', 125), /no -race .*; .* --sim/);
   assert.match(
     project.go('build -buildmode plugin', 125),

@@ -1,13 +1,8 @@
 /** `backtab go` with libraries that have assembly or C. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
 import { test } from 'node:test';
-import { pathToFileURL } from 'node:url';
-import { toolchain } from '../../../builder/checkout.ts';
-import { GoProject, scratchModule } from './support.ts';
+import { debian, GoProject, scratchModule } from './support.ts';
 
-const debian = { GO111MODULE: 'off', GOPATH: join(toolchain, 'go-libraries/usr/share/gocode') };
 const caller = (path: string): string =>
   `package main\nimport "${path}"\nfunc main() { println(lib.F()) }`;
 const assembly = 'TEXT ·f(SB), $0-8\n\tMOV A0, ret+0(FP)\n\tRET\n';
@@ -23,24 +18,16 @@ test('common libraries compute what they do natively', () => {
 test('a fallback without a tag is used in the module cache and in vendor, also after an edit', (context) => {
   const fallback = (digits: string): string =>
     `//go:build !riscv64\npackage lib\nimport "strconv"\nfunc f() int { n, _ := strconv.Atoi("${digits}"); return n }`;
-  const [source, served] = ['../example.com/lib@v1.0.0', '../proxy/example.com/lib/@v/v1.0.0'];
+  const source = '../example.com/lib@v1.0.0';
   const project = scratchModule(context, {
     'go.mod': 'module example\ngo 1.26\nrequire example.com/lib v1.0.0',
     'main.go': caller('example.com/lib'),
-    [`${served}.mod`]: 'module example.com/lib',
-    [`${served}.info`]: '{"Version": "v1.0.0"}',
     [`${source}/lib.go`]: wrapper,
     [`${source}/f.go`]: fallback('7'),
     [`${source}/f_riscv64.go`]: declaration,
     [`${source}/f_riscv64.s`]: assembly,
   });
-  const cwd = join(project.folder, '..');
-  execFileSync(
-    'cmake',
-    ['-E', 'tar', 'cf', `${served.slice(3)}.zip`, '--format=zip', source.slice(3)],
-    { cwd },
-  );
-  project.env['GOPROXY'] = pathToFileURL(join(cwd, 'proxy')).href;
+  project.serve('example.com/lib', 'v1.0.0');
   project.go('mod tidy');
   assert.equal(project.go('run .'), '7\n');
   project.go('mod vendor');
@@ -88,7 +75,8 @@ test('cgo gets a remedy, unless there is a fallback', (context) => {
   assert.equal(project.go('run .'), '2\n');
 });
 
-test('a fallback that only fails gets a warning', () => {
-  const output = new GoProject('.', debian).go('build github.com/mattn/go-sqlite3');
-  assert.match(output, /^backtab: warning: github.com\/mattn\/go-sqlite3 .* needs cgo.*; use/);
+test('a fallback that only fails gets a warning', (context) => {
+  const stub = '//go:build !cgo\npackage lib\nfunc f() int { panic("lib requires cgo") }';
+  const project = scratchModule(context, { 'c.go': withC, 'stub.go': stub });
+  assert.match(project.go('build'), /^backtab: warning: example .* needs cgo.*; use/);
 });

@@ -1,9 +1,10 @@
 /** Runs `backtab go` with Debian's Go, or with the oldest supported one if BACKTAB_TEST_GO is `oldest`. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { TestContext } from 'node:test';
+import { pathToFileURL } from 'node:url';
 import { root, toolchain } from '../../../builder/checkout.ts';
 import { backtabCommand } from '../../../release/installed.ts';
 import { temporaryDirectory } from '../../support/sdk.ts';
@@ -13,6 +14,12 @@ import { useCompiler } from '../../support/languages.ts';
 type Words = string | readonly string[];
 
 const component = process.env['BACKTAB_TEST_GO'] === 'oldest' ? 'go-oldest' : 'go';
+
+/** The variables for Debian's libraries. */
+export const debian = {
+  GO111MODULE: 'off',
+  GOPATH: join(toolchain, 'go-libraries/usr/share/gocode'),
+};
 
 /** A folder in which the go command runs. It downloads nothing. */
 export class GoProject {
@@ -33,6 +40,18 @@ export class GoProject {
       writeFileSync(join(this.folder, name), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
     }
     return this;
+  }
+
+  /** Lets the go command download the folder `../MODULE@VERSION`. */
+  serve(module: string, version: string): void {
+    const [cwd, served] = [join(this.folder, '..'), `proxy/${module}/@v/${version}`];
+    this.write({
+      [`../${served}.mod`]: `module ${module}\ngo 1.21`,
+      [`../${served}.info`]: JSON.stringify({ Version: version }),
+    });
+    const zip = ['-E', 'tar', 'cf', `${served}.zip`, '--format=zip', `${module}@${version}`];
+    execFileSync('cmake', zip, { cwd });
+    this.env['GOPROXY'] = pathToFileURL(join(cwd, 'proxy')).href;
   }
 
   /** @returns its standard output, followed by its standard error */
