@@ -26,7 +26,7 @@ void OperandTracker::ReadInstruction(std::size_t place, std::uint8_t opcode) {
     understood_ &= type < types().size();
     return ReadCall(understood_ ? types()[type] : Signature{}, 1);
   }
-  if (opcode == kI32Add) {
+  if (opcode == kI32Add || ReadWideAddend(opcode)) {
     const Operand sum = Sum();
     Pop(2);
     return Push(sum);
@@ -65,6 +65,24 @@ void OperandTracker::ReadCall(const Signature& signature, std::size_t more_opera
   if (signature.results.size() == 1) Push({});
   // Nothing could be inserted behind the first of several results.
   if (signature.results.size() > 1) stack_.clear();
+}
+
+// Go adds to its stack pointer in 64 bits: it extends that, adds a constant, and wraps the sum.
+// Reads all of this if it begins here, and pushes the constant.
+bool OperandTracker::ReadWideAddend(std::uint8_t opcode) {
+  constexpr std::uint8_t kI64ExtendUnsigned = 0xad;
+  constexpr std::string_view kAddAndWrap = "\x7c\xa7";
+  const std::size_t start = position_;
+  if (opcode == kI64ExtendUnsigned && Byte() == kI64Constant) {
+    const auto addend = static_cast<std::uint32_t>(SignedNumber());
+    if (module_.substr(position_).starts_with(kAddAndWrap)) {
+      Skip(kAddAndWrap.size());
+      Push({.kind = Operand::kConstant, .constant = addend});
+      return true;
+    }
+  }
+  position_ = start;
+  return false;
 }
 
 OperandTracker::Operand OperandTracker::Sum() const {

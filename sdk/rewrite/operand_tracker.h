@@ -43,6 +43,7 @@ class OperandTracker : public ModuleEditor {
  private:
   void ReadLocalAccess(std::uint8_t opcode, std::uint64_t local);
   void ReadCall(const Signature& signature, std::size_t more_operands);
+  bool ReadWideAddend(std::uint8_t opcode);
   Operand Sum() const;
   Operand Pop();
   void Pop(std::size_t count);

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "go_code.h"
 #include "operand_tracker.h"
 
 namespace backtab {
@@ -14,6 +15,7 @@ namespace {
 constexpr std::uint32_t kProtectWrite = 2;
 constexpr std::uint32_t kMapShared = 1;
 constexpr std::uint32_t kMapPrivate = 2;
+constexpr std::uint32_t kMapFixed = 0x10;
 constexpr std::uint32_t kMapAnonymous = 0x20;
 
 // Takes the protection or 0 if it is unknown, and the flags that are certain. A mapping without
@@ -77,9 +79,9 @@ class SharedMappingFinder : OperandTracker {
 };
 
 // Go stores the arguments of a call to its stack, a word for each.
-class GoMappingFinder : ModuleEditor {
+class GoMappingFinder : OperandTracker {
  public:
-  explicit GoMappingFinder(std::string_view module) : ModuleEditor(module) {}
+  explicit GoMappingFinder(std::string_view module) : OperandTracker(module) {}
 
   bool Run() {
     if (!Open()) return false;
@@ -105,29 +107,40 @@ class GoMappingFinder : ModuleEditor {
   void ReadFunction(std::size_t place, std::size_t end) override {
     if (found_ || function_ >= kinds_.size() || kinds_[function_] != kOther)
       return Skip(end - position_);
-    ModuleEditor::ReadFunction(place, end);
+    OperandTracker::ReadFunction(place, end);
   }
 
-  void ReadInstruction(std::size_t /*place*/, std::uint8_t opcode) override {
+  void ReadInstruction(std::size_t place, std::uint8_t opcode) override {
     constexpr std::uint8_t kI64Store = 0x37;
     const std::uint64_t value = std::exchange(constant_, 0);
-    if (opcode == kI64Constant) {
-      constant_ = static_cast<std::uint64_t>(SignedNumber());
-    } else if (opcode == kI64Store) {
-      Number();
-      const std::uint64_t word = Number() / sizeof value;
-      // The return address is larger.
-      if (word < words_.size() && value < 1U << 28)
-        words_[word] = static_cast<std::uint32_t>(value);
-    } else if (opcode == kCall) {
-      const std::uint64_t callee = Number();
-      if (callee >= kinds_.size()) return;
+    if (opcode == kI64Constant) constant_ = static_cast<std::uint64_t>(SignedNumber());
+    if (opcode >= kLocalGet && opcode <= kLocalTee) {
+      const std::uint64_t local = Number();
+      if (local < locals_.size() && opcode != kLocalGet) locals_[local] = value;
+      if (local < locals_.size() && opcode != kLocalSet) constant_ = locals_[local];
+    }
+    if (opcode == kEnd) locals_ = {};
+    if (opcode == kI64Store) ReadArgument(value);
+    if (const std::uint64_t callee = opcode == kCall ? Number() : kinds_.size();
+        callee < kinds_.size()) {
       found_ |= MayStore(kinds_[callee]);
       uncalled_[callee] = kOther;
-      words_ = {};
-    } else {
-      Operands(opcode);
     }
+    // Only constants tell an inlined MmapPtr from other calls.
+    found_ |= opcode == kCallIndirect && has_mmap_ptr_ && words_[2] == (1 | kProtectWrite) &&
+              (words_[3] & 0xff & ~kMapFixed) == kMapShared;
+    if (opcode == kCall || opcode == kCallIndirect) words_ = {};
+    position_ = place + 1;
+    OperandTracker::ReadInstruction(place, opcode);
+  }
+
+  void ReadArgument(std::uint64_t value) {
+    constexpr std::uint64_t kFirstReturnAddress = kGoFirstPlace << 16;
+    const Operand address = OperandBelow(1).value_or(Operand{});
+    Number();
+    const std::uint64_t word = (address.constant + Number()) / sizeof value;
+    if (address.kind == Operand::kLocal && word < words_.size() && value < kFirstReturnAddress)
+      words_[word] = static_cast<std::uint32_t>(value);
   }
 
   bool MayStore(Kind callee) const {
@@ -138,10 +151,14 @@ class GoMappingFinder : ModuleEditor {
     return (flags & kMapAnonymous) == 0 && MayBeSharedAndWritable(words_[protection], flags);
   }
 
+  // The tables for stack traces also name inlined functions.
+  const bool has_mmap_ptr_ = module_.find("/unix.MmapPtr") != std::string_view::npos;
   std::vector<Kind> kinds_;
   std::vector<Kind> uncalled_;
-  // What the last instruction has pushed, and the arguments so far. 0 stands for unknown.
+  // What the last instruction has pushed, the registers and the arguments so far. 0 stands for
+  // unknown.
   std::uint64_t constant_ = 0;
+  std::array<std::uint64_t, 2 + kGoRegisters> locals_{};
   std::array<std::uint32_t, 6> words_{};
   bool found_ = false;
 };

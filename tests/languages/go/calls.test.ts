@@ -53,8 +53,8 @@ test('what cannot be translated is refused, and nodes have names', () => {
 
 test('only programs that may store to a mapped file get write barriers', () => {
   for (const [hasThem, call] of [
-    [true, 'syscall.Mmap(3, 0, 4096, 3, syscall.MAP_SHARED)'],
-    [true, 'unix.MmapPtr(3, 0, nil, 4096, unix.Getpid(), unix.MAP_SHARED)'],
+    [true, 'syscall.Mmap(3, 0, 4096, unix.Getpid(), syscall.MAP_SHARED)'],
+    [true, 'unix.MmapPtr(3, 0, nil, 4096, 3, unix.MAP_SHARED)'],
     [true, 'unix.Syscall6(unix.SYS_MMAP, 0, 4096, 3, unix.MAP_SHARED, 3, 0)'],
     [true, 'value = unix.Mmap'],
     [
