@@ -6,6 +6,7 @@ import {
   prepareServers,
   RunningStack,
   summaryOf,
+  watchWarnings,
   type Plan,
 } from '../../../../shim/src/tool.ts';
 import { messageOf } from '../../../../builder/errors.ts';
@@ -48,6 +49,8 @@ export class Session {
   readonly #stored: Stored;
   readonly #files: FilesPanel;
   #run: Run | undefined;
+  /** The log of the node that serves the site. */
+  #siteLog: NodeView | undefined;
   /** Fires `NODE` when that node has started or ended. */
   readonly #settled = new EventTarget();
 
@@ -57,6 +60,11 @@ export class Session {
     this.#site = site;
     this.#stored = new Stored(bundle.planWith({}).network);
     this.#files = new FilesPanel(bundle.editable, (texts) => this.#save(texts));
+    site.then(
+      (url) => url && watchWarnings(url, (line) => this.#siteLog?.printOnce(line)),
+      // `start` reports it.
+      () => undefined,
+    );
     resetButton.onclick = () => {
       if (!confirm('Delete all data that this application has stored in this browser?')) return;
       this.#startAnew(true).catch(fail);
@@ -108,6 +116,7 @@ export class Session {
     );
     advance();
     const front = plan.open && nodeAt(plan.nodes, plan.open.host);
+    this.#siteLog = front && views.get(front.name);
     const loaded = siteLoaded();
     const stack = await RunningStack.start(plan, this.#bundle.packages, {
       beforeStart: async (node) => {

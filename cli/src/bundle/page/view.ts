@@ -96,6 +96,11 @@ export class NodeView {
     });
   }
 
+  /** Prints a line unless the log shows it already. */
+  printOnce(line: string): void {
+    if (!this.#text.includes(line)) this.print(line);
+  }
+
   print(text: string): void {
     this.#text = (this.#text + text).slice(-SHOWN);
     if (this.#isPending) return;
