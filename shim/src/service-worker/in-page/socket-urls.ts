@@ -1,4 +1,4 @@
-import { belowSite, type Place } from '../root-paths.ts';
+import { belowSite, loopbackNames, type Place } from '../root-paths.ts';
 
 /** The ports that scripts write, or leave out, for a page whose address has none. */
 const usualPorts = ['', '80', '443'];
@@ -13,8 +13,7 @@ export function nodeUrlOf(place: Place, url: URL): string | undefined {
     /^(.*\/)([^/]+):(\d+)(?:~([^/]+))?\/$/.exec(place.siteUrl) ?? [];
   const hasPort = (wanted: string): boolean =>
     url.port === wanted || [url.port, wanted].every((one) => usualPorts.includes(one));
-  const loopback = ['localhost', '127.0.0.1', '[::1]', '0.0.0.0'];
-  const names = [page.hostname, node, hostname, ...loopback];
+  const names = [page.hostname, node, hostname, ...loopbackNames];
   // `search` would drop the question mark of an empty query.
   const path = url.href.slice(url.href.indexOf('/', 'wss://'.length));
   if (
