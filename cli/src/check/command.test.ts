@@ -24,12 +24,12 @@ test('the exit status tells a problem from an undecided result and from a mistak
     });
     return `${status} ${stdout}${stderr}`;
   };
-  writeFiles(cwd, { 'requirements.txt': 'Pillow\nflask' });
+  writeFiles(cwd, { 'requirements.txt': 'Pillow\nunheard-of' });
   install('@backtab/python-3.13', {});
   install('@backtab/python-3.13-full', { pillow: '11.1.0' });
   assert.match(
     check(),
-    /^0 .*-full .*\n +built in +pillow 11\.1\.0\nNot checked: flask\..*\nUndecided: /,
+    /^0 .*-full .*\n +built in +pillow 11\.1\.0\nNot checked: unheard-of\..*\nUndecided: /,
   );
   assert.match(check('--strict', '--json'), /^2 [^]*"verdict": "undecided"/);
   // No package may be recommended that the release does not have.
@@ -38,7 +38,7 @@ test('the exit status tells a problem from an undecided result and from a mistak
     /^1 backtab: pillow \(missing\): .*with a recipe\n$/,
   );
   assert.match(check('--group', 'tests'), /^125 backtab: --group tests names nothing/);
-  assert.equal(check('--strict', '--quiet'), '2 backtab: not checked: flask\n');
+  assert.equal(check('--strict', '--quiet'), '2 backtab: not checked: unheard-of\n');
   writeFiles(cwd, { 'requirements.txt': 'a\x1b[2J' });
   assert.match(check(), /^125 backtab: requirements\.txt:1: "a\\x1b\[2J" is not/);
 });

@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import type { BuiltIn } from './built-in.ts';
 import { fullRemedy, some, type Finding, type Outcome } from './findings.ts';
 import { byName, codeOfWheels, type Code, type Release } from './library.ts';
+import { isKnownPure } from './pure-libraries.ts';
 import type { PythonProject } from './python-project.ts';
 import { allows, anyVersion, overlap, pythonRange } from './ranges.ts';
 import { parseRequirement, PYTHON, type Demand } from './requirement.ts';
@@ -45,8 +46,8 @@ export function checkPython(
     // The dependencies of a library that never loads do not matter.
     const isOpen =
       finding === undefined || (finding.status === 'optional' && !compiled.has(needed.name));
-    if (isOpen && !isInstalled && needed.release === undefined && needed.name !== PYTHON)
-      unchecked.push(needed.name);
+    if (!isOpen || isInstalled || needed.release !== undefined || needed.name === PYTHON) continue;
+    if (!isKnownPure(needed.name, needed.demands)) unchecked.push(needed.name);
   }
   return { findings, unchecked };
 }
@@ -182,11 +183,15 @@ class Judge {
 
   #ofBuiltIn(needed: Needed, version: string): Finding {
     const { name, demands, release } = needed;
+    const advice =
+      name === 'psycopg2' && !this.#isInstalled
+        ? 'write psycopg2-binary, which uv need not compile'
+        : undefined;
     const finding = (status: Finding['status'], detail?: string): Finding => ({
       status,
       name,
       version,
-      detail,
+      detail: detail && advice ? `${detail}; ${advice}` : (detail ?? advice),
     });
     const wider = this.#builtIn.wider.get(name);
     const constraint = pythonRange(wider ?? `==${version}`);
@@ -209,15 +214,8 @@ class Judge {
           : 'use an older release of that library';
       return finding('conflict', `${needsOf(name, conflicts)}; ${remedy}`);
     }
-    const advice =
-      name === 'psycopg2' && !this.#isInstalled
-        ? 'write psycopg2-binary, which uv need not compile'
-        : undefined;
     if (unmet.length > 0)
-      return finding(
-        'replaced',
-        [`${needsOf(name, unmet)}, and gets this version`, advice].filter(Boolean).join('; '),
-      );
+      return finding('replaced', `${needsOf(name, unmet)}, and gets this version`);
     // A wheel of the built-in release has that version in its name. Anything else may be a fork.
     const located = demands.find(({ location }) => location?.includes(`-${version}`) === false);
     if (located !== undefined)
@@ -225,7 +223,7 @@ class Judge {
         'conflict',
         `${located.by} takes it from a URL or path, but the built-in one is always used; name only the library`,
       );
-    if (!isOther) return finding('built in', advice);
+    if (!isOther) return finding('built in');
     const open = [
       ...demands.filter(
         ({ by, isIndirect }) =>
@@ -295,12 +293,12 @@ class Judge {
   }
 
   #ofCompiled({ name, demands, release }: Needed): Finding {
-    const full = fullRemedy(name, this.#builtIn);
+    const other = fullRemedy(name, this.#builtIn) ?? this.#substituteOf(name);
     const users = demands.filter(({ isLimit }) => !isLimit);
     const libraries = users.filter(({ isIndirect }) => isIndirect).map(({ by }) => by);
     if (release?.code === 'refused') {
       const remedy =
-        full ?? 'if its compiled code is optional, install it into a directory, and give that';
+        other ?? 'if its compiled code is optional, install it into a directory, and give that';
       return {
         status: 'missing',
         name,
@@ -312,7 +310,7 @@ class Judge {
       const isDirect =
         !this.#isInstalled && users.length > libraries.length && !name.startsWith('psycopg');
       if (!isDirect) return { status: 'optional', name, detail: fallback };
-      const detail = `${fallback}, but your own code cannot import it${full ? `; if it does, ${full}` : ''}`;
+      const detail = `${fallback}, but your own code cannot import it${other ? `; if it does, ${other}` : ''}`;
       return { status: 'unknown', name, detail };
     }
     const modules = release?.modules ?? [];
@@ -322,17 +320,20 @@ class Judge {
         ? `${some(modules, 2)} will not load, being compiled for another machine`
         : 'it is compiled, and not built in';
     const by = this.#isInstalled ? libraries : users.map((each) => each.by);
-    const substitute = substitutes.get(name);
-    const remedy =
-      full ??
-      (substitute
-        ? `use ${substitute} in its place`
-        : 'do without it, or link it into the interpreter with a recipe');
+    const remedy = other ?? 'do without it, or link it into the interpreter with a recipe';
     return {
       status: 'missing',
       name,
       detail: `${cause}${by.length > 0 ? ` (for ${some(by)})` : ''}; ${remedy}`,
     };
+  }
+
+  #substituteOf(name: string): string | undefined {
+    const [substitute, step] = substitutes.get(name) ?? [];
+    if (substitute === undefined) return undefined;
+    const { inFull, package: plain } = this.#builtIn;
+    const where = inFull.includes(substitute) ? ` with ${plain}-full` : '';
+    return `use ${substitute}${where} in its place${step ? `, and ${step}` : ''}`;
   }
 
   /** Says why the libraries that use a compiled one work without it, if they do. */

@@ -202,6 +202,39 @@ test('without a lock file, only well-known dependencies are found, and the rest 
   assert.deepEqual(await verdicts('pillow\nunheard-of'), ['undecided']);
 });
 
+test('a well-known pure library is decided, but only in the forms that are known', async () => {
+  const cases = {
+    fits: ['Flask\ngunicorn', 'Django~=5.2\nPyYAML', 'Flask_SQLAlchemy', 'uvicorn[standard]'],
+    undecided: [
+      ...['Django<2', 'Django>=99', 'flask\nJinja2==2.7', 'celery[zstd]', 'flask\nflask[other]'],
+      'flask @ git+https://example.com/fork',
+    ],
+    fails: ['django[argon2]', 'sqlalchemy[asyncio]', 'fastapi', 'pyjwt[crypto]'],
+  };
+  for (const [verdict, texts] of Object.entries(cases)) {
+    for (const text of texts) {
+      const reports = await reportsFor(listing(text), { python: plain });
+      assert.deepEqual(reports.map(verdictOf), [verdict], text);
+    }
+  }
+  assert.match(await textFor(listing('fastapi\nuvicorn')), /No problem found/);
+});
+
+test("the guide's replacements are named", async () => {
+  for (const [text, advice] of [
+    [
+      'asyncpg',
+      /use psycopg with @backtab\/python-3\.13-full in its place, .*postgresql\+psycopg:/,
+    ],
+    ['psycopg2==2.8.6', /conflict .*write psycopg2-binary/],
+    ['mysqlclient', /use PyMySQL .*install_as_MySQLdb/],
+    ['orjson', /JSONResponse/],
+    ['uvicorn\nuvloop', /if it does, use asyncio/],
+  ] as const)
+    assert.match(await textFor(listing(text), { python: plain }), advice);
+  assert.match(await textFor(listing('asyncpg')), /use psycopg in its place/);
+});
+
 test('a compiled library is no problem if its user does without it', async () => {
   for (const [text, name, status] of [
     ['uvicorn[standard]', 'uvloop', 'optional'],

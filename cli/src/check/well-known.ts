@@ -1,6 +1,6 @@
 /**
  * Facts about popular Python libraries that no file of a project has. They say nothing of what is built in. A
- * library that is not here, and in no lock file, is reported as not checked.
+ * library that is not here, in pure-libraries.ts or in a lock file is reported as not checked.
  */
 
 const words = (text: string): string[] => text.trim().split(/\s+/);
@@ -49,6 +49,7 @@ export const loaders = new Map(
 
 /** Libraries that install compiled ones. The key is a requirement for the releases that do. */
 export const dependencies = Object.entries({
+  alembic: 'markupsafe sqlalchemy',
   anthropic: 'jiter pydantic',
   'argon2-cffi>=21.2': 'argon2-cffi-bindings',
   asyncssh: 'cryptography',
@@ -73,12 +74,15 @@ export const dependencies = Object.entries({
   'fastapi[all]': 'uvicorn[standard]',
   'fastapi[standard]': 'uvicorn[standard]',
   fido2: 'cryptography',
+  flask: 'markupsafe',
   'flask-bcrypt': 'bcrypt',
+  'flask-migrate': 'alembic',
   'flask-restx': 'jsonschema',
   'flask-sqlalchemy': 'sqlalchemy',
   fpdf2: 'pillow',
   gevent: 'greenlet',
   'gunicorn[gevent]': 'gevent',
+  jinja2: 'markupsafe',
   'jsonschema>=4.18': 'rpds-py',
   litestar: 'msgspec',
   'lxml-html-clean': 'lxml',
@@ -103,6 +107,7 @@ export const dependencies = Object.entries({
   reportlab: 'pillow',
   seaborn: 'matplotlib pandas',
   'social-auth-app-django': 'cryptography',
+  'sqlalchemy>=1.4,<2.1': 'greenlet',
   'sqlalchemy[asyncio]': 'greenlet',
   'sqlmodel>=0.0.14': 'pydantic',
   'uvicorn[standard]': 'httptools uvloop watchfiles',
@@ -129,13 +134,20 @@ export const owners = new Map(
   Object.entries({ _cffi_backend: 'cffi', PIL: 'pillow', rpds: 'rpds-py', yaml: 'pyyaml' }),
 );
 
-/** What does the job of a compiled library here. */
+/** What does the job of a compiled library here, and what else has to change. */
 export const substitutes = new Map(
   Object.entries({
-    granian: 'uvicorn',
-    mariadb: 'PyMySQL',
-    mysqlclient: 'PyMySQL',
-    uwsgi: 'gunicorn',
+    asyncmy: ['aiomysql'],
+    asyncpg: ['psycopg', 'write postgresql+psycopg:// for SQLAlchemy'],
+    gevent: ["gunicorn's --threads"],
+    granian: ['uvicorn'],
+    httptools: ['h11', 'give uvicorn no --http'],
+    mariadb: ['PyMySQL'],
+    mysqlclient: ['PyMySQL', 'call pymysql.install_as_MySQLdb()'],
+    orjson: ['json', "keep FastAPI's default JSONResponse"],
+    ujson: ['json', "keep FastAPI's default JSONResponse"],
+    uvloop: ['asyncio', 'give uvicorn no --loop'],
+    uwsgi: ['gunicorn'],
   }),
 );
 
