@@ -123,6 +123,7 @@ export {
   type Ordered,
 } from './stack/order.ts';
 export { asPackage, importServer, load, type FoundPackage } from './stack/packages.ts';
+export { withoutClusterSite } from './stack/job-inputs.ts';
 export { pack, unpack } from './stack/packing.ts';
 export {
   descriptionFor,

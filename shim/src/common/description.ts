@@ -158,6 +158,8 @@ export const nodeFields = {
   domain: optional(
     stringOf('a domain (names joined by dots)', (text) => text.split('.').every(isName)),
   ),
+  /** The web site of the node's cluster file, from the keys `hostname` and `open`. @hidden */
+  clusterSite: optional(object({ hostname: string, node: name, port: integer })),
   /**
    * What the program may bind, connect to and resolve in its network. Everything else fails with
    * `EACCES`. By default everything is allowed.

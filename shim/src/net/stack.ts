@@ -27,6 +27,7 @@ import { TcpLayer } from './tcp/tcp.ts';
 import type { TcpSocket } from './tcp/socket.ts';
 import { UdpLayer, type UdpSocket } from './udp/udp.ts';
 import { Uplink } from './carrier/uplink.ts';
+import { ClusterSite, type ClusterSiteOptions } from './cluster-site.ts';
 
 /**
  * How long the directory may take to say where a node is that was there before, in milliseconds. The
@@ -54,6 +55,8 @@ export interface StackOptions {
   readonly locks: LockHolder;
   /** What nodes' names may be followed by; by default `NETWORK.internal`. */
   readonly domain?: string | undefined;
+  /** Another name or address of a node's web server. */
+  readonly clusterSite?: ClusterSiteOptions | undefined;
   /** What the node may bind, connect to and resolve; by default everything in its network. */
   readonly policy?: Policy | undefined;
   /** What the node may reach outside of the browser; by default nothing. */
@@ -92,6 +95,7 @@ export class Stack {
   readonly #outside: Outside | undefined;
   readonly #tunnel: Tunnel | undefined;
   readonly #domain: string;
+  readonly #clusterSite: ClusterSite | undefined;
   #stopTicking: () => void = () => undefined;
   #state: 'open' | 'exiting' | 'closed' = 'open';
 
@@ -132,7 +136,15 @@ export class Stack {
     }
     this.network = directory?.network;
     this.name = directory?.node.name;
-    this.#tcp = new TcpLayer(host, this.#uplink, this.#counters, access, outside);
+    this.#clusterSite = options?.clusterSite && new ClusterSite(options.clusterSite);
+    this.#tcp = new TcpLayer(
+      host,
+      this.#uplink,
+      this.#counters,
+      access,
+      outside,
+      this.#clusterSite,
+    );
     this.#udp = new UdpLayer(host, this.#uplink, this.#counters, access, outside);
     if (options?.tunnel !== undefined) {
       this.#tunnel = new Tunnel(host, options.tunnel, (port, caller) => this.call(port, caller));
@@ -212,10 +224,11 @@ export class Stack {
     if (host.kind === 'addresses') return host.addresses;
     const suffix = `.${this.#domain}`;
     const name = host.name.endsWith(suffix) ? host.name.slice(0, -suffix.length) : host.name;
-    const node = await this.#find(name);
+    let node = await this.#find(name);
     const outside = node === undefined ? this.#outside?.resolve(host.name) : undefined;
     if (outside !== undefined) return [outside];
     this.#access.checkResolve(name, name + suffix, host.name);
+    if (this.#clusterSite?.hasName(host.name)) node ??= await this.#find(this.#clusterSite.node);
     if (node === undefined) throw new NetError('ENOTFOUND', `no node is named "${text}"`);
     return [hostAddress('ipv4', node.host), hostAddress('ipv6', node.host)];
   }

@@ -21,7 +21,7 @@ export type SimOptions<Options> = Omit<
 >;
 
 /** An element of the option `nodes` of `simulation`. */
-export interface SimNode extends Pick<ServerOptions, 'ip' | 'domain' | 'policy'> {
+export interface SimNode extends Pick<ServerOptions, 'ip' | 'domain' | 'clusterSite' | 'policy'> {
   /** The host name. The default is the package's name without its scope. */
   readonly name: string;
   /** The program. */
@@ -93,12 +93,13 @@ export async function simNodeOf<Options extends ServerOptions>(
   // In the order of their paths, since they are loaded in any order.
   for (const [path, disk] of Object.entries(storage.frozen).sort(([a], [b]) => (a < b ? -1 : 1)))
     unpack[path] = await readAll(await frozenDisks.view(disk).export('/'));
-  const { name = assets.name.replace(/.*\//, ''), ip, domain, policy } = options;
+  const { name = assets.name.replace(/.*\//, ''), ip, domain, clusterSite, policy } = options;
   const { port = 0, readyOutput, program = assets.program, cwd } = recipe;
   return {
     server: { url: port === 0 ? '' : recipe.url(`${name}:${port}`), port, readyOutput },
     ...{ name, program, argv0, args, env, unpack, files, ...(cwd !== undefined && { cwd }) },
     ...{ ...(ip && { ip }), ...(domain && { domain }), ...(policy && { policy }) },
+    ...(clusterSite && { clusterSite }),
     mounts: packageMounts(assets, recipe.images).map(({ path, archive }) => ({
       path,
       ...(archive && { archive }),

@@ -45,7 +45,17 @@ const duration: Reader<number> = (value) => {
 
 const { args, env, ip, domain, policy, httpPort, maxInstances, requestsPerInstance } = nodeFields;
 
-const sharedFields = { args, env, ip, domain, policy, httpPort, maxInstances, requestsPerInstance };
+const sharedFields = {
+  clusterSite: nodeFields.clusterSite,
+  args,
+  env,
+  ip,
+  domain,
+  policy,
+  httpPort,
+  maxInstances,
+  requestsPerInstance,
+};
 
 const readNode = object({
   name: string,

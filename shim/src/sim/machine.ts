@@ -119,10 +119,14 @@ export class Machine implements SimNode {
   }
 
   /** Joins the run's network with the product's own stack. */
-  joinNetwork(host: Host, options: Pick<StackOptions, 'domain' | 'policy'> = {}): Promise<Stack> {
+  joinNetwork(
+    host: Host,
+    options: Pick<StackOptions, 'domain' | 'clusterSite' | 'policy'> = {},
+  ): Promise<Stack> {
     return Stack.create({
       host,
       domain: options.domain,
+      clusterSite: options.clusterSite,
       policy: options.policy,
       network: this.run.setup.network,
       name: this.name,

@@ -113,7 +113,7 @@ export interface Cluster<Node = ClusterNode> {
   readonly about?: string;
   /** The web site that a page shows. */
   readonly open?: SitePage | undefined;
-  /** What that page tells the site that it is called. */
+  /** What that page tells the site that it is called. The nodes reach the site by it, too. */
   readonly hostname?: string;
   /** Whether a bundle's page starts with its bar beside the site. */
   readonly bar?: boolean;
@@ -206,7 +206,16 @@ const writtenNode = object({
   server: optional(packageName),
   options: later,
   seed: optional(string),
-  ...without(nodeFields, 'name', 'network', 'mounts', 'cacheSize', 'outputs', 'terminal'),
+  ...without(
+    nodeFields,
+    'name',
+    'network',
+    'mounts',
+    'cacheSize',
+    'outputs',
+    'terminal',
+    'clusterSite',
+  ),
   carrier: later,
   mount: optional(list(diskMount), []),
   archive: optional(list(later), []),
@@ -364,6 +373,7 @@ class NodeReader {
       env: { ...start?.env, ...node.env },
       carrier: this.#carrier(node.carrier),
       network,
+      clusterSite: this.#clusterSite(),
       faults: node.faults ?? (faults && true),
       mounts: [
         ...node.mount,
@@ -375,6 +385,13 @@ class NodeReader {
       cacheSize: node.cache,
     };
     return readNode(new JsonValue(description, place.path));
+  }
+
+  #clusterSite(): NodeDescription['clusterSite'] {
+    const { open, hostname, nodes } = this.#cluster;
+    if (open === undefined || hostname === undefined) return undefined;
+    const server = nodes.find(({ name, ip }) => [name, ip].includes(open.host));
+    return server && { hostname, node: server.name, port: open.port };
   }
 
   /** A carrier's object may name a file in place of a secret. */

@@ -1,5 +1,5 @@
 /** The key `ifChanged` of a cluster file: what counts as the inputs of a job. */
-import { namedDisksOf } from '../common/description.ts';
+import { namedDisksOf, type NodeDescription } from '../common/description.ts';
 import { concatenate } from '../concatenate.ts';
 import { hex } from '../hex.ts';
 import { JsonValue } from '../json.ts';
@@ -17,6 +17,13 @@ export async function digestOf(value: unknown): Promise<string> {
   const json = pack(value, (bytes) => (arrays.push(bytes), bytes.length));
   const all = concatenate([new TextEncoder().encode(json), ...arrays]);
   return hex(new Uint8Array(await crypto.subtle.digest('SHA-256', all)));
+}
+
+/** A job's description without what comes from the keys `hostname` and `open`, which are not its inputs. */
+export function withoutClusterSite(description: NodeDescription): NodeDescription {
+  const own = { ...description };
+  delete own.clusterSite;
+  return own;
 }
 
 /** The files that a node gets through `file`, `dir`, `$file` and `$dir`, with their names. */
@@ -45,7 +52,13 @@ export async function inputsOf(
       hasFileSystem() && { archive: await digestOfFile(new URL(mount.archive)) }),
   }));
   const settings = await digestOf({
-    ...{ ...description, mounts: await Promise.all(mounts), program, seed, disks },
+    ...{
+      ...withoutClusterSite(description),
+      mounts: await Promise.all(mounts),
+      program,
+      seed,
+      disks,
+    },
     package: await digestsOfPackage(server && packages.get(server.package)?.file),
     // The options of the others decide the values of variables, such as the name of a database.
     servers: [job, ...nodes.filter(({ name }) => job.needs.includes(name))].map(serverOf),

@@ -335,11 +335,11 @@ export class WorkerNode {
     tunnel: string | undefined,
     faults?: FaultyParts,
   ): Promise<Stack> {
-    const { network, name, ip, domain, policy, gateway, connect = [] } = node;
+    const { network, name, ip, domain, clusterSite, policy, gateway, connect = [] } = node;
     const { carrier, locks } = await reaching;
     const stack = await Stack.create({
       host: this.#host,
-      ...{ network, name, ip, domain, policy, tunnel },
+      ...{ network, name, ip, domain, clusterSite, policy, tunnel },
       outside: gateway === undefined ? undefined : { gateway, connect },
       carrier: faults?.carrier ?? carrier,
       locks,

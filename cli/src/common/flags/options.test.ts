@@ -109,7 +109,8 @@ suite('option values', () => {
     const options = run?.options.map((option) => option.attributeName()) ?? [];
     // What the program's words and the streams say, and what is written otherwise here.
     const others = ['argv0', 'args', 'terminal', 'mounts', 'cacheSize', 'outputs'];
-    const known = new Set([...options, ...others]);
+    // Only a cluster file has a site.
+    const known = new Set([...options, ...others, 'clusterSite']);
     assert.deepEqual(
       Object.keys(nodeFields).filter((field) => !known.has(field)),
       [],

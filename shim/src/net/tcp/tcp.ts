@@ -29,6 +29,7 @@ import { Connection, type ConnectionOwner } from './connection.ts';
 import { firstWindow } from './options.ts';
 import { type TcpState, TcpSocket, type TcpSocketHost } from './socket.ts';
 import type { Uplink } from '../carrier/uplink.ts';
+import type { ClusterSite } from '../cluster-site.ts';
 import { ChannelWire, LocalWire } from './wires.ts';
 
 /** The pauses between handshakes that go unanswered, in milliseconds; the last one repeats. */
@@ -64,6 +65,12 @@ interface Announcement {
   readonly listeners: Set<Binding<TcpSocket>>;
 }
 
+/** A connection that is being made. */
+interface Attempt {
+  readonly local: SocketAddress;
+  readonly cancel: () => void;
+}
+
 /** Where a socket is bound, or is to be. */
 type Place = Omit<Binding<TcpSocket>, 'owner'>;
 
@@ -87,6 +94,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   readonly #counters: Counters;
   readonly #access: Access;
   readonly #outside: Outside | undefined;
+  readonly #clusterSite: ClusterSite | undefined;
   readonly #ports: Ports<TcpSocket>;
   readonly #callerPorts = new CallerPorts();
   readonly #connections = new Map<Connection, RemoteEnd>();
@@ -106,7 +114,9 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     counters: Counters,
     access: Access,
     outside: Outside | undefined,
+    clusterSite: ClusterSite | undefined,
   ) {
+    this.#clusterSite = clusterSite;
     this.#uplink = uplink;
     this.#counters = counters;
     this.#access = access;
@@ -234,14 +244,44 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     return announcement.made;
   }
 
-  startConnecting(
-    socket: TcpSocket,
-    remote: SocketAddress,
-  ): { readonly local: SocketAddress; readonly cancel: () => void } {
+  startConnecting(socket: TcpSocket, remote: SocketAddress): Attempt {
     const host = this.#outside?.hostOf(remote);
     if (host !== undefined && this.#outside !== undefined) {
       return this.#connectOutside(this.#outside, host, socket, remote);
     }
+    return this.#redirect(socket, remote) ?? this.#connectInside(socket, remote);
+  }
+
+  /** Connects to the node of the cluster's web site, if the address is the site's and has no listener here. */
+  #redirect(socket: TcpSocket, remote: SocketAddress): Attempt | undefined {
+    const clusterSite = this.#clusterSite;
+    const uplink = this.#uplink;
+    if (clusterSite?.hasAddress(remote) !== true || uplink === undefined) return undefined;
+    if (socket.local !== undefined && isLoopback(socket.local.address)) return undefined;
+    if (isLoopback(remote.address) && this.#ports.find(remote, remote, isListening))
+      return undefined;
+    const { family } = remote.address;
+    const local = this.#sourceAddress(socket, uplink.address(family));
+    let attempt: Attempt | undefined;
+    uplink.directory
+      .snapshot()
+      .then(({ nodes }) => {
+        if (socket.state !== 'connecting') return;
+        const node = nodes.find(({ name }) => name === clusterSite.node);
+        if (node === undefined) throw refused(remote);
+        attempt = this.#connectInside(socket, {
+          ...remote,
+          address: hostAddress(family, node.host),
+        });
+      })
+      .catch((error: unknown) => {
+        if (socket.state === 'connecting')
+          socket.connectFailed(error instanceof NetError ? error : refused(remote));
+      });
+    return { local, cancel: () => attempt?.cancel() };
+  }
+
+  #connectInside(socket: TcpSocket, remote: SocketAddress): Attempt {
     const uplink = this.#uplink;
     const isHere = isLoopback(remote.address) || uplink?.isOwn(remote.address) === true;
     const reachable = isHere || (uplink !== undefined && hostNumber(remote.address) !== undefined);
