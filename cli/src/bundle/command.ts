@@ -7,6 +7,7 @@ import {
   pack,
   pathOptions,
   serverError,
+  withoutClusterSite,
   type Cluster,
   type JsonFile,
   type Loaded,
@@ -68,7 +69,10 @@ export async function bundle(
   const { libraryWarnings } = await import('./python-libraries.ts');
   for (const warning of await libraryWarnings(loaded)) report(warning);
   const prepared = await runSetup(loaded);
-  const { isWorthRecording } = inputs;
+  // Only a start shows whether Python accepts `preload`.
+  const isWorthRecording =
+    inputs.isWorthRecording ||
+    prepared.nodes.some(({ server }) => server?.options['preload'] !== undefined);
   const unrecorded = isWorthRecording
     ? await recordStart({ ...loaded.plan, nodes: prepared.nodes }, packages, inputs)
     : undefined;
@@ -173,6 +177,7 @@ function digestOfSetup(nodes: readonly NodePlan[], inputs: Inputs): string {
   const jobs = pack(
     nodes
       .filter(({ setup }) => setup)
+      .map((job) => ({ ...job, description: withoutClusterSite(job.description) }))
       .map((job) => mapArchives(job, (path) => inputs.digestOf(path))),
     (bytes) => (files.push(bytes), bytes.length),
   );

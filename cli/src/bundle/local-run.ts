@@ -13,6 +13,7 @@ import {
 import { setDiskDirectory } from '../../../shim/src/nodejs/index.ts';
 import type { RunOptions } from '../../../shim/src/stack/index.ts';
 import { catchSignals } from '../common/process/interruption.ts';
+import { reportRefusedPreloads } from './refused-preloads.ts';
 
 let hasDisks = false;
 
@@ -20,7 +21,7 @@ let hasDisks = false;
 export function startLocally(
   plan: Plan,
   packages: ReadonlyMap<string, FoundPackage>,
-  options: RunOptions = {},
+  options: Pick<RunOptions, 'onchange'> = {},
 ): Promise<RunningStack> {
   if (!hasDisks) useTemporaryDisks();
   hasDisks = true;
@@ -28,6 +29,7 @@ export function startLocally(
   const nodes = plan.nodes.map(isolated);
   return RunningStack.start({ ...plan, faults: undefined, nodes }, packages, {
     ...options,
+    log: reportRefusedPreloads(),
     workerUrl,
   });
 }

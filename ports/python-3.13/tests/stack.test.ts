@@ -14,11 +14,13 @@ const server = 'python-3.13';
 mkdirSync(join(project.directory, 'app'));
 writeFileSync(join(project.directory, 'app/index.html'), 'Hello');
 
-function clusterOf(...nodes: object[]): string {
+function fileOf(cluster: object): string {
   const file = join(project.directory, `${crypto.randomUUID()}.json`);
-  writeFileSync(file, JSON.stringify({ nodes }));
+  writeFileSync(file, JSON.stringify(cluster));
   return file;
 }
+
+const clusterOf = (...nodes: object[]): string => fileOf({ nodes });
 
 const web = {
   ...{ name: 'web', server, args: ['80'] },
@@ -57,4 +59,24 @@ test('backtab sim runs a server and a workload, the same way each time', async (
   const output = await run();
   assert.match(output, /^job +\| Hello$/m);
   assert.equal(await run(), output);
+});
+
+test("a job reaches the site by the file's hostname, also in the simulator", async () => {
+  const job = { ...fetching, args: ['http://localhost/'], waitFor: ['web'], workload: true };
+  const file = fileOf({ open: 'web:80', hostname: 'localhost', nodes: [web, job] });
+  await using stack = await up(file);
+  await until(() => stack.state('job') === 'exited');
+  assert.equal(stack.logs('job'), 'Hello\n');
+  assert.match((await backtab('sim', file, '--seed', '1')).stdout, /^job +\| Hello$/m);
+});
+
+test('backtab bundle says for which node preload will be refused, and why', async () => {
+  const app = { 'logs.py': 'log = open("app.log", "a")' };
+  const nodes = [
+    { ...web, options: { ...web.options, app, preload: ['logs'] } },
+    { ...web, name: 'other', options: { ...web.options, preload: ['json'] } },
+  ];
+  const { stderr } = await backtab('bundle', clusterOf(...nodes), join(project.directory, 'site'));
+  assert.match(stderr, /web: "preload" will be refused, .* \/app\/logs\.py:1 .*app\.log/);
+  assert.doesNotMatch(stderr, /other: /);
 });
