@@ -22,6 +22,7 @@ const otherPorts: Record<string, string[]> = {
   'ports/mariadb-11/tests/time-zones.test.ts': ['tzdata'],
   'ports/nginx/tests/nginx.test.ts': ['shell'],
   'ports/php-8.4/tests/fpm.test.ts': ['nginx', 'postgres-18', 'mariadb-11'],
+  'ports/php-8.4/tests/site.test.ts': ['nginx'],
   'ports/php-8.4/tests/upstream.ts': ['postgres-18', 'mariadb-11'],
   'ports/postgres/tests/package.test.ts': ['postgres-18'],
   'ports/postgres-18/tests/stack.test.ts': ['postgres-client'],

@@ -175,7 +175,9 @@ function checkListen({ port = FPM_PORT, pool }: PhpOptions): void {
 async function fpmRecipe(options: PhpOptions, storage: Storage): Promise<Recipe> {
   const { port = FPM_PORT } = options;
   checkListen(options);
-  const ini = await withDefaults({ log_errors: true }, options, storage);
+  // The node's output has the log. A copy for nginx would fill its buffer for headers, and cause a 502.
+  const defaults = { log_errors: true, 'fastcgi.logging': false };
+  const ini = await withDefaults(defaults, options, storage);
   const recipe = await commandRecipe({ ...options, ini }, storage);
   const children = Number(options.pool?.['pm.max_children'] ?? 8);
   const spares = ['pm.start_servers', 'pm.min_spare_servers'].map(
