@@ -131,6 +131,12 @@ export const tiers: Record<string, Part[]> = {
     ),
     node('site-chromium', 'tests/browser/bundled-site/*', { long, seconds: 60 }),
     node('site-firefox', 'tests/browser/bundled-site/*', { long, env: firefox, seconds: 60 }),
+    node('differential-chromium', 'tests/browser/differential/*', { long, seconds: 250 }),
+    node('differential-firefox', 'tests/browser/differential/*', {
+      long,
+      env: firefox,
+      seconds: 500,
+    }),
     node('sanitizers', 'tests/linux/sanitizers/*', { seconds: 10 }),
     node('kill', 'tests/durability/leaks/*'),
     node('raftd-chromium', 'raft-wasm/jepsen', { long, env: { BACKTAB_TEST_BROWSER: 'chromium' } }),
