@@ -3,16 +3,19 @@ import { NetError } from '../net/errors.ts';
 import { binaryString } from '../net/http/byte-strings.ts';
 import { HttpClient, type Connect } from '../net/http/client.ts';
 import { codingsOf, decoded } from '../net/http/codings.ts';
-import { HttpError } from '../net/http/errors.ts';
+import { asError, HttpError } from '../net/http/errors.ts';
 import { checkStatus, statusTextOf } from '../net/http/fetch.ts';
 import { valuesOf, type Field, type HttpResponse } from '../net/http/message.ts';
 import { streamFromBody, type ByteStream } from '../net/http/web-streams.ts';
 import { ConnectionLimit } from './connection-limit.ts';
 import type { Cookies } from './cookies.ts';
 import { downloadName, saveAs } from './downloads.ts';
+import { findHostLinks } from './host-links.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
+import { allowOwnAddress, loopbackGuards } from './policies.ts';
+import { referrerOf } from './referrers.ts';
 import { allowNonce, headersOf, safePolicies } from './response-headers.ts';
-import { belowSite, BLOB_PATH } from './root-paths.ts';
+import { BLOB_PATH, ownHosts } from './root-paths.ts';
 import {
   ASSIGNMENT_HEADER,
   ownerOf,
@@ -20,7 +23,16 @@ import {
   type CookieUpdate,
   type ScriptCookie,
 } from './script-cookies.ts';
-import { authorityOf, linkOf, locationOf, originOf, siteAt, urlOf, type Site } from './sites.ts';
+import {
+  authorityOf,
+  isLoopback,
+  linkOf,
+  locationOf,
+  originOf,
+  siteAt,
+  urlOf,
+  type Site,
+} from './sites.ts';
 import { CLIENT_PATH } from './web-socket/protocol.ts';
 
 /** What a gateway is made of. */
@@ -37,6 +49,8 @@ export interface GatewayOptions {
   readonly join: (network: string) => Connect;
   /** Whether the pages of a site may run scripts. */
   readonly mayRunScripts: (site: Site) => Promise<boolean>;
+  /** Whether a site has a home page, as that of a bundle does. */
+  readonly isBundled: (site: Site) => Promise<boolean>;
 }
 
 /** Why a server could not be asked, or what it answered could not be used. */
@@ -57,6 +71,8 @@ export class GatewayError extends Error {
 const SANDBOX =
   'sandbox allow-same-origin allow-forms allow-modals allow-downloads allow-popups allow-popups-to-escape-sandbox';
 
+const policyHeaders = ['content-security-policy', 'content-security-policy-report-only'];
+
 /** Statuses whose responses have no body for browsers, or none that they read. */
 const bodiless = [204, 205, 301, 302, 303, 304, 307, 308];
 
@@ -65,6 +81,9 @@ const passiveDestinations = ['', 'audio', 'font', 'image', 'json', 'script', 'st
 
 /** Browsers take a body of up to so many bytes immediately, even if the page does not read it. */
 const SMALL_BODY = 16 * 1024;
+
+/** How long a request that may have been abandoned keeps others waiting, in milliseconds. */
+const ABANDONED_MS = 2000;
 
 /** What the service worker knows about a request, beyond the `Request` itself. */
 export interface RequestContext {
@@ -75,8 +94,12 @@ export interface RequestContext {
   readonly streaming?: () => () => void;
   /** Cancels the request (default: the request's own signal). */
   readonly signal?: AbortSignal;
-  /** The site of the page or worker that sent the request. */
-  readonly client?: Site | undefined;
+  /** The URL of the page or worker that sent the request. */
+  readonly clientUrl?: string | undefined;
+  /** Whether the request could be aborted without the signal's knowledge. */
+  readonly mayBeAbandoned?: boolean;
+  /** Called with the web host's URLs in a bundle's HTML. The HTML waits for it. */
+  readonly onhostlinks?: (urls: string[]) => Promise<void>;
   /** The ID of the last event that a reconnecting `EventSource` has received. */
   readonly lastEventId?: string | undefined;
   /** What scripts have assigned to `document.cookie` just before the request. */
@@ -120,7 +143,7 @@ export class Gateway {
     context: RequestContext = {},
   ): Promise<Response> {
     const { signal = request.signal } = context;
-    const { cookies, mayRunScripts } = this.#options;
+    const { host, cookies, mayRunScripts, isBundled } = this.#options;
     const assignment = request.headers.get(ASSIGNMENT_HEADER);
     if (assignment !== null) {
       await this.#assign(site, [[path, decodeURIComponent(assignment)]], context);
@@ -141,19 +164,28 @@ export class Gateway {
     const { client: http, limit } = this.#serverOf(site);
     // Browsers tell nobody that a page was left before it came: it must not keep others waiting.
     const release = request.mode === 'navigate' ? undefined : await limit.acquire();
+    const stopTimer =
+      release && context.mayBeAbandoned ? host.after(ABANDONED_MS, release) : undefined;
     let stream: ByteStream | undefined;
     try {
       const fields = [...headers].map(([name, value]) => [capitalized(name), value] as const);
       const message = { method: request.method, target: path, headers: fields, body };
-      const response = await http.send(site, message, { signal });
+      const response = await http.send(site, message, { signal }).finally(stopTimer);
       if (request.mode !== 'navigate' && isSmall(response)) {
         stream = streamOf(response.body.take());
       } else {
         const over = context.streaming?.();
-        stream = streamFromBody(response.body, () => {
+        const end = (): void => {
+          signal.removeEventListener('abort', cancel);
           release?.();
           over?.();
-        });
+        };
+        const cancel = (): void => {
+          response.body.cancel(asError(signal.reason));
+          end();
+        };
+        signal.addEventListener('abort', cancel);
+        stream = streamFromBody(response.body, end);
       }
       // A response that has arrived whole needs its connection no longer.
       if (response.body.end !== undefined) release?.();
@@ -164,8 +196,12 @@ export class Gateway {
         await this.#announce(site, context);
       const mayRun = !isPassive(request) && (await mayRunScripts(site));
       const scripts = mayRun ? { cookies: await cookies.forScripts(site) } : undefined;
+      const isGuarded = mayRun && isLoopback(site.hostname ?? '') && (await isBundled(site));
       signal.throwIfAborted();
-      return this.#responseOf(site, path, request, response, stream, scripts);
+      const answer = this.#responseOf(site, path, request, response, stream, scripts, context);
+      const guard = loopbackGuards[request.mode === 'navigate' ? 'page' : 'worker'];
+      if (isGuarded) answer.headers.append('content-security-policy', guard);
+      return answer;
     } catch (error) {
       // Nobody will read the response, and its connection would count as busy for ever.
       if (stream === undefined) release?.();
@@ -232,13 +268,13 @@ export class Gateway {
     for (const policies of new URLSearchParams(query).getAll('policy'))
       headers.append('content-security-policy', safePolicies(policies));
     const mayRun = await mayRunScripts(site);
-    headers.append('content-security-policy', mayRun ? `${SANDBOX} allow-scripts` : SANDBOX);
+    this.#setPolicies(site, headers, mayRun);
     if (!mayRun) return new Response(blob, { headers });
     const additions = this.#additionsFor(site, headers, {
       cookies: await cookies.forScripts(site),
     });
     return new Response(
-      changeLinks(blob.stream(), (link) => link, additions),
+      changeLinks(blob.stream(), { link: (link) => link, policy: (policy) => policy }, additions),
       { headers },
     );
   }
@@ -255,14 +291,10 @@ export class Gateway {
   }
 
   /** The browser adds some headers only behind service workers, for its own servers. */
-  #headersFor(site: Site, request: Request, { client, lastEventId }: RequestContext): Headers {
+  #headersFor(site: Site, request: Request, { clientUrl, lastEventId }: RequestContext): Headers {
     const headers = new Headers(request.headers);
     const { scope } = this.#options;
-    const referrer =
-      client === undefined
-        ? request.referrer
-        : belowSite({ scope, siteUrl: urlOf(scope, client) }, request.referrer);
-    const from = siteAt(scope, referrer);
+    const from = siteAt(scope, referrerOf(scope, site, request, clientUrl));
     if (lastEventId !== undefined && lastEventId !== '') {
       headers.set('last-event-id', binaryString(new TextEncoder().encode(lastEventId)));
     }
@@ -288,23 +320,25 @@ export class Gateway {
     response: HttpResponse,
     stream: ByteStream,
     scripts: Scripts | undefined,
+    { onhostlinks }: RequestContext,
   ): Response {
+    const { scope, isBundled } = this.#options;
+    const place = { scope, siteUrl: urlOf(scope, site) };
     const isNavigation = request.mode === 'navigate';
     const headers = headersOf(response, !isNavigation && request.destination === '');
     const location = headers.get('location');
-    if (location !== null)
-      headers.set('location', locationOf(this.#options.scope, site, path, location));
-    const toLink = (link: string): string => linkOf(this.#options.scope, site, link);
+    if (location !== null) headers.set('location', locationOf(scope, site, path, location));
+    const toLink = (link: string): string => linkOf(scope, site, link);
     const refresh = headers.get('refresh');
     if (refresh !== null) headers.set('refresh', changeRefresh(refresh, toLink));
-    headers.append('content-security-policy', scripts ? `${SANDBOX} allow-scripts` : SANDBOX);
+    this.#setPolicies(site, headers, scripts !== undefined);
     // All nodes have the same URL for a root path, so the browser's memory cache would mix them up.
-    if (request.destination !== '' && !request.url.startsWith(this.#options.scope)) {
+    if (request.destination !== '' && !request.url.startsWith(scope)) {
       headers.set('cache-control', 'no-store');
     }
     const { status } = response;
     const fileName = downloadName(request);
-    if (fileName !== undefined) saveAs(fileName, status, headers, this.#options.scope);
+    if (fileName !== undefined) saveAs(fileName, status, headers, scope);
     let body = bodiless.includes(status) ? null : stream;
     const codings = codingsOf(response.headers);
     const isEmpty = request.method === 'HEAD' || headers.get('content-length') === '0';
@@ -313,13 +347,24 @@ export class Gateway {
       headers.delete('content-encoding');
       headers.delete('content-length');
     }
+    // During development, the web host can have the server's own address.
+    const isHtml = /html/i.test(headers.get('content-type') ?? '');
+    if (body !== null && isHtml && !ownHosts(place.siteUrl).includes(new URL(scope).host)) {
+      body = findHostLinks(body, scope, async (urls) => {
+        if (await isBundled(site)) await onhostlinks?.(urls);
+      });
+    }
     if (body !== null && isNavigation && isPage(status, headers)) {
       headers.delete('content-length');
       // The added script is not well-formed XML, so it would break an XHTML page.
       const adds = scripts && /^\s*text\/html/i.test(headers.get('content-type') ?? '');
       body = changeLinks(
         body,
-        toLink,
+        {
+          link: toLink,
+          policy: (policy) => allowOwnAddress(place, policy),
+          keptOrigin: scripts && originOf(site),
+        },
         adds ? this.#additionsFor(site, headers, scripts) : undefined,
       );
     }
@@ -328,13 +373,29 @@ export class Gateway {
     return new Response(body, { status, statusText: statusTextOf(response), headers });
   }
 
+  /** Adapts the server's policies to the browser's addresses, and adds the gateway's own. */
+  #setPolicies(site: Site, headers: Headers, mayRunScripts: boolean): void {
+    const { scope } = this.#options;
+    for (const name of policyHeaders) {
+      const policies = headers.get(name);
+      if (policies !== null)
+        headers.set(name, allowOwnAddress({ scope, siteUrl: urlOf(scope, site) }, policies));
+    }
+    // A request for the server's own address is then no mixed content, and reaches the service worker.
+    const upgrade = scope.startsWith('https:') ? '; upgrade-insecure-requests' : '';
+    headers.append(
+      'content-security-policy',
+      SANDBOX + (mayRunScripts ? ' allow-scripts' : '') + upgrade,
+    );
+  }
+
   /** The scripts that are added to a page. Changes its policies so that they may run. */
   #additionsFor(site: Site, headers: Headers, { cookies }: Scripts): Additions {
     const { scope, pageScript } = this.#options;
     const nonce = crypto.randomUUID();
     // The last policy is the sandbox, which each page gets anew.
     const own = headers.get('content-security-policy')?.replace(/,?[^,]*$/, '') ?? '';
-    for (const name of ['content-security-policy', 'content-security-policy-report-only']) {
+    for (const name of policyHeaders) {
       const policies = headers.get(name);
       if (policies !== null)
         headers.set(
@@ -346,7 +407,11 @@ export class Gateway {
           ),
         );
     }
-    const imports = { '/': urlOf(scope, site), [scope]: scope };
+    const imports = {
+      '/': urlOf(scope, site),
+      [`${originOf(site)}/`]: urlOf(scope, site),
+      [scope]: scope,
+    };
     const data =
       (cookies.length > 0 ? ` data-cookies="${encodeURIComponent(JSON.stringify(cookies))}"` : '') +
       (own === '' ? '' : ` data-policies="${encodeURIComponent(own)}"`);

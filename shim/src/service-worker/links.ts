@@ -1,15 +1,27 @@
 /**
  * Changes the links of a page on its way to the browser. Its program means its own server by `/login`,
- * and that is elsewhere in the browser.
+ * and that is elsewhere in the browser. Scripts would notice, so what the service worker receives anyway stays.
  */
 import { Tokenizer } from 'htmlparser2';
 import { binaryString, bytesOf } from '../net/http/byte-strings.ts';
 
-/** Attributes that a page may be left by, and `src` for frames. */
-const linkAttributes = ['href', 'src', 'action', 'formaction'];
+/** The attributes with one URL. */
+const linkAttributes = ['href', 'xlink:href', 'src', 'action', 'formaction'];
+
+/** The elements that load a page, which has a service worker only below the scope. */
+const navigatingTags = ['a', 'area', 'base', 'form', 'frame', 'iframe'];
+
+/** The elements that refuse another origin, or whose requests the service worker never receives. */
+const sameOriginTags = ['embed', 'object', 'track', 'use'];
+
+/** The relations of a `<link>` that the browser loads for itself. */
+const BROWSER_RELATION = /\b(icon|manifest|next|preconnect|prefetch|prerender|search)\b/;
+
+/** A character reference for `.`, `/` or `:`, which some templates write in attributes. */
+const PUNCTUATION = /&#(0*(4[67]|58)|x0*(2[ef]|3a));/gi;
 
 /** What precedes the address in a header `Refresh` and in the element that stands for one. */
-const REFRESH = /^[\s\d.]*[;,]\s*(?:url\s*=\s*)?['"]?/i;
+const REFRESH = /^\s*[\d.]*(?:\s*[;,]|\s)\s*(?:url\s*=\s*)?(?:['"]|&#0*39;|&#x27;|&quot;)?/i;
 
 /** A URL that starts at the root of its server. */
 const ROOT_PATH = /^\s*\/(?![/\\])/;
@@ -32,6 +44,16 @@ export interface Additions {
   readonly importMap: string;
 }
 
+/** What is changed in a page. */
+export interface Changes {
+  /** Gets an address as the page has it, most character references included. */
+  readonly link: (url: string) => string;
+  /** Gets the Content-Security-Policy of a `<meta>` element. */
+  readonly policy: (policy: string) => string;
+  /** The server's own origin. If it is given, the resources there and at root paths keep their addresses. */
+  readonly keptOrigin?: string | undefined;
+}
+
 /** An attribute, and the place of its value in the page. */
 interface Attribute {
   readonly name: string;
@@ -45,17 +67,15 @@ export function changeRefresh(value: string, change: (url: string) => string): s
 }
 
 /**
- * The page with `change` applied to the addresses of its links, and with the additions. All else stays as it is, byte by byte,
+ * The page with the changes and the additions. All else stays as it is, byte by byte,
  * whatever its encoding; nothing is held back but a tag that is not complete.
- *
- * @param change - gets an address as the page has it, character references included
  */
 export function changeLinks(
   page: ReadableStream<Uint8Array<ArrayBuffer>>,
-  change: (url: string) => string,
+  changes: Changes,
   additions?: Additions,
 ): ReadableStream<Uint8Array<ArrayBuffer>> {
-  const changer = new LinkChanger(change, additions);
+  const changer = new LinkChanger(changes, additions);
   return page.pipeThrough(
     new TransformStream<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>>({
       transform: (chunk, controller) => controller.enqueue(changer.write(chunk)),
@@ -64,8 +84,14 @@ export function changeLinks(
   );
 }
 
+function withPunctuation(value: string): string {
+  return value.replace(PUNCTUATION, (reference) =>
+    String.fromCharCode(Number(`0${reference.slice(2, -1)}`)),
+  );
+}
+
 class LinkChanger {
-  readonly #change: (url: string) => string;
+  readonly #changes: Changes;
   readonly #tokenizer: Tokenizer;
   /** What has been read, but not been passed on. */
   #text = '';
@@ -80,9 +106,11 @@ class LinkChanger {
   #script: string;
   #importMap: string;
   #hasImportMap = false;
+  /** Whether a `<base>` has given the root paths to another server. */
+  #hasOtherBase = false;
 
-  constructor(change: (url: string) => string, additions: Additions | undefined) {
-    this.#change = change;
+  constructor(changes: Changes, additions: Additions | undefined) {
+    this.#changes = changes;
     this.#script = additions?.script ?? '';
     this.#importMap = additions?.importMap ?? '';
     const passed = (_start: number, end: number): void => this.#pass(end);
@@ -165,30 +193,58 @@ class LinkChanger {
       this.#hasImportMap = true;
     }
     if (isModule || type === 'importmap') this.#importMap = '';
-    // The service worker answers for a script at its root path too, and imports use that spelling.
-    const keepsUrl = ROOT_PATH.test(url) && (isModule ? !this.#hasImportMap : tag === 'script');
-    if (!keepsUrl) for (const attribute of this.#attributes) this.#changeAttribute(attribute);
+    if (tag === 'base')
+      this.#hasOtherBase =
+        /^(https?:)?\/\//.test(url) && !this.#changes.link(url).includes(this.#changes.link('/'));
+    // Each change passes on what precedes it, which can then no longer be read.
+    const changes = this.#attributes.map(
+      (one) => [one, this.#changeOf(one.name, isModule)] as const,
+    );
+    for (const [attribute, change] of changes) if (change) this.#changeAttribute(attribute, change);
   }
 
-  #changeAttribute({ name, value: place }: Attribute): void {
+  /** How an attribute of the current tag is changed, if it is. */
+  #changeOf(name: string, isModule: boolean): ((value: string) => string) | undefined {
+    const tag = this.#tag;
+    if (tag === 'meta' && name === 'content') return this.#changeOfContent();
+    if (name === 'ping') return (urls) => urls.replace(/\S+/g, this.#changeLink);
+    if (!linkAttributes.includes(name) && !(tag === 'object' && name === 'data')) return undefined;
+    const { keptOrigin } = this.#changes;
+    const needsSiteUrl =
+      navigatingTags.includes(tag) || name === 'formaction' || (isModule && this.#hasImportMap);
+    if (keptOrigin === undefined || needsSiteUrl) return this.#changeLink;
+    if (tag === 'link' && BROWSER_RELATION.test(this.#valueOf('rel'))) return this.#changeLink;
+    const url = withPunctuation(this.#valueOf(name));
+    const isOwn = `${url}/`.replace(/^\/\//, 'http://').startsWith(`${keptOrigin}/`);
+    const isKept = ROOT_PATH.test(url) || (isOwn && !sameOriginTags.includes(tag));
+    return isKept ? undefined : this.#changeLink;
+  }
+
+  #changeOfContent(): ((value: string) => string) | undefined {
+    const header = this.#valueOf('http-equiv');
+    if (header === 'refresh') return (value) => changeRefresh(value, this.#changeLink);
+    if (header === 'content-security-policy') return this.#changes.policy;
+    if (this.#valueOf('name') !== 'referrer') return undefined;
+    // Without a referrer, the page's own forms would be refused. Other sites still get none.
+    return (value) => value.replace(NO_REFERRER, 'same-origin');
+  }
+
+  readonly #changeLink = (written: string): string => {
+    const url = withPunctuation(written);
+    const changed = this.#hasOtherBase && ROOT_PATH.test(url) ? url : this.#changes.link(url);
+    return changed === url ? written : changed;
+  };
+
+  #changeAttribute({ value: place }: Attribute, change: (value: string) => string): void {
     if (place === undefined) return;
     const { start, end } = place;
     const value = this.#slice(start, end);
-    let changed = value;
-    if (linkAttributes.includes(name)) changed = this.#change(value);
-    if (name === 'content') changed = this.#changeContent(value);
+    const changed = change(value);
     if (changed === value) return;
     this.#pass(start);
     this.#changed += changed;
     this.#text = this.#text.slice(value.length);
     this.#start = end;
-  }
-
-  #changeContent(value: string): string {
-    // Without a referrer, the page's own forms would be refused. Other sites still get none.
-    if (this.#tag === 'meta' && this.#valueOf('name') === 'referrer')
-      return value.replace(NO_REFERRER, 'same-origin');
-    return changeRefresh(value, this.#change);
   }
 
   #take(): Uint8Array<ArrayBuffer> {

@@ -5,17 +5,20 @@
  */
 import { RealHost } from '../host/real-host.ts';
 import { readDirectory } from '../net/directory/directory.ts';
+import { Aborts } from './aborts.ts';
 import { Clients } from './clients.ts';
 import { cachedCookies, Cookies } from './cookies.ts';
 import { errorResponse, explain } from './error-page.ts';
 import { exitOf, exitPage } from './exit-page.ts';
 import { Gateway, GatewayError } from './gateway.ts';
 import { fragmentOf, homePageOf } from './home-pages.ts';
+import { hostLinkOf, type HostLinks } from './host-links.ts';
 import { askLastEventId, type Client } from './last-event-id.ts';
 import { networksOf } from './networks.ts';
 import { answerReload, type WindowClient } from './reload.ts';
 import { ReplayGuard } from './replays.ts';
-import { CookieCopies, ownerOf, type CookieUpdate } from './script-cookies.ts';
+import { Routes } from './routes.ts';
+import { CookieCopies, GREETING, ownerOf, type CookieUpdate } from './script-cookies.ts';
 import { Session } from './session.ts';
 import { isForeignForm, scriptsLocks, siteAt, urlOf, type Site } from './sites.ts';
 import { answerHandshake, clientScript } from './web-socket/helper.ts';
@@ -83,7 +86,12 @@ const gateway = new Gateway({
   workerUrl: location.origin + location.pathname,
   join: networksOf(host),
   mayRunScripts,
+  isBundled,
 });
+
+async function isBundled(site: Site): Promise<boolean> {
+  return (await homePageOf(urlOf(scope, site))) !== undefined;
+}
 
 async function mayRunScripts(site: Site): Promise<boolean> {
   const { held = [] } = await navigator.locks.query();
@@ -109,11 +117,29 @@ const pages = (): Promise<readonly (Client & WindowClient)[]> =>
 
 const copies = new CookieCopies(pages);
 
+const routes = new Routes(scope, pages());
+
+const aborts = new Aborts();
+
+/** The web host's URLs that servers have written. */
+const hostLinks = new Set<string>();
+
+function tellHostLinks(page: Client | null): void {
+  if (hostLinks.size > 0) page?.postMessage({ hostLinks: [...hostLinks] } satisfies HostLinks, []);
+}
+
+async function onhostlinks(urls: string[]): Promise<void> {
+  if (urls.every((url) => hostLinks.has(url))) return;
+  for (const url of urls) hostLinks.add(url);
+  (await pages()).forEach(tellHostLinks);
+}
+
 async function respond(event: FetchEvent, site: Site, path: string): Promise<Response> {
   const { request, clientId } = event;
   const deadline = Date.now() + MAX_EVENT_MS;
   if (request.mode === 'navigate') event.waitUntil(session.recordPages(event.resultingClientId));
-  const controller = new AbortController();
+  routes.add(site);
+  const controller = aborts.controllerOf(request.url);
   let unwatch: (() => void) | undefined;
   try {
     // What a page sends with `keepalive` is to outlast it.
@@ -125,7 +151,10 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
     const context = {
       streaming: () => extend(event, deadline),
       signal: controller.signal,
-      client: siteAt(scope, client?.url ?? '')?.site,
+      clientUrl: client?.url,
+      // Only the scripts of pages report what they abort.
+      mayBeAbandoned: client?.type !== 'window' || !isScript,
+      onhostlinks,
       lastEventId: client && (await askLastEventId(client, request)),
       oncookies: (update: CookieUpdate) => copies.announce(update, isScript ? clientId : ''),
       assignments:
@@ -153,7 +182,7 @@ async function navigate(event: FetchEvent, site: Site, path: string): Promise<Re
   }
   const response = await respond(event, site, path);
   const exit = exitOf(request, response);
-  return exit && (await homePageOf(siteUrl)) !== undefined ? exitPage(exit) : response;
+  return exit && (await isBundled(site)) ? exitPage(exit) : response;
 }
 
 /** Answers a request for a URL below the scope. */
@@ -182,28 +211,29 @@ function answer(event: FetchEvent): Promise<Response> {
   return Promise.resolve(Response.redirect(url, 308));
 }
 
-/** For a frame with `srcdoc`. It has no URL, and the referrer of what its style sheets load is a root path. */
-const lastSites = new WeakMap<Client, Site>();
-
 /**
- * Answers what a site's page asks its own server for by an absolute path, such as `/style.css`: in the
- * browser that is outside the site.
+ * Answers what a site's page asks its own server for by a root path, such as `/style.css`, or by that server's
+ * address: in the browser both are outside the site.
  */
 async function answerClient(event: FetchEvent): Promise<Response> {
   const { request, clientId } = event;
-  const client = await clients.find(clientId);
-  const found = siteAt(scope, client?.url ?? '') ?? siteAt(scope, request.referrer);
-  const site = found?.site ?? (client && lastSites.get(client));
-  if (site === undefined) return fetch(request);
-  if (client !== undefined) lastSites.set(client, site);
-  const { pathname, search } = new URL(request.url);
-  return respond(event, site, pathname + search);
+  const found = await routes.find(await clients.find(clientId), request);
+  if (found?.path === undefined) return fetch(request);
+  const response = await respond(event, found.site, found.path);
+  // A root path has the same URL as a file of the web host, so the server comes first.
+  const isOfHost = request.destination !== '' && hostLinks.has(hostLinkOf(request.url));
+  if (!isOfHost || response.status !== 404) return response;
+  await response.body?.cancel();
+  return fetch(request);
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(worker.skipWaiting()));
 worker.addEventListener('activate', (event) => event.waitUntil(worker.clients.claim()));
 worker.addEventListener('message', (event) => {
   copies.receive(event.source?.id ?? '', event.data);
+  aborts.receive(event.data);
+  if (typeof event.data === 'string' && event.data.startsWith(GREETING))
+    tellHostLinks(event.source);
   event.waitUntil(answerHandshake({ scope, gateway, copies }, event));
   event.waitUntil(answerReload(host, scope, pages, event.data));
   // Pages also send messages to keep the worker running.
@@ -213,5 +243,6 @@ worker.addEventListener('fetch', (event) => {
   const { url } = event.request;
   if (url === scope + CLIENT_PATH) event.respondWith(Promise.resolve(clientScript()));
   else if (url.startsWith(scope)) event.respondWith(answer(event));
-  else if (new URL(url).origin === location.origin) event.respondWith(answerClient(event));
+  else if (new URL(url).origin === location.origin || routes.mayBeOwn(url))
+    event.respondWith(answerClient(event));
 });

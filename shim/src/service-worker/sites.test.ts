@@ -27,7 +27,7 @@ test('a site with a hostname is asked by that name, and its links lead back to i
   assert.deepEqual(siteAt(scope, `${url}a`), { site, path: '/a' });
   assert.equal(originOf(site), 'http://shop.example:8000');
   for (const link of ['/a', 'http://shop.example:8000/a', 'http://web:8000/a']) {
-    assert.equal(linkOf(scope, site, link), `${url}a`);
+    assert.equal(new URL(linkOf(scope, site, link), scope).href, `${url}a`);
     assert.equal(locationOf(scope, site, '/', link), `${url}a`);
   }
   assert.equal(linkOf(scope, site, 'http://other/a'), `${scope}demo/other:80/a`);
@@ -49,7 +49,9 @@ test('a link or a redirect that is a node URL already stays as it is', () => {
       assert.equal(linkOf(local, site, link), link);
       assert.equal(locationOf(local, site, '/', link), link);
     }
-    assert.equal(linkOf(local, site, '/node/1'), `${urlOf(local, site)}node/1`);
+    assert.equal(linkOf(local, site, '/node/1'), `${new URL(urlOf(local, site)).pathname}node/1`);
+    const ofHost = new URL('/docs/', local.replace('.1/', '.1:81/')).href;
+    assert.equal(linkOf(local.replace('.1/', '.1:81/'), site, ofHost), ofHost);
   }
 });
 

@@ -4,6 +4,7 @@
  */
 import { hostNumber, parseAddress } from '../net/address.ts';
 import { isName, resourceName } from '../net/directory/directory.ts';
+import { loopbackNames, ownHosts } from './root-paths.ts';
 
 /** What a node serves on one port. */
 export interface Site {
@@ -96,7 +97,14 @@ export function isForeignForm(
 export function locationOf(scope: string, site: Site, path: string, location: string): string {
   const base = `${originOf(site)}${path}`;
   if (isNodeUrl(scope, site, location) || !URL.canParse(location, base)) return location;
-  const { protocol, hostname, port, pathname, search, hash } = new URL(location, base);
+  const url = new URL(location, base);
+  const { protocol, hostname, port, pathname, search, hash } = url;
+  const isOwnHost = ownHosts(urlOf(scope, site)).includes(url.host);
+  // During development, the web host has a loopback address too.
+  if (!isOwnHost && url.host === new URL(scope).host) return location;
+  // A script has told the server its `location.pathname`.
+  if (isOwnHost && isNodeUrl(scope, site, pathname))
+    return new URL(pathname + search + hash, scope).href;
   const host = hostname.replace(/^\[|\]$/g, '');
   if (protocol !== 'http:' || !isInside(site, host)) return location;
   const isOwn = isLoopback(host) || host === site.host || host === site.hostname;
@@ -109,16 +117,18 @@ export function locationOf(scope: string, site: Site, path: string, location: st
 
 /**
  * Where a link of a site's page leads in the browser, as {@link locationOf}: a path from the top, or an
- * address of the network, is below that site's URL. Other links are right as they are.
+ * address of the network, is below that site's URL. A path stays a path, and other links are right as they are.
  */
 export function linkOf(scope: string, site: Site, link: string): string {
   // A path that begins with two slashes names another server.
-  const parts = /^\s*(http:\/\/[^/?#\s]+|(?=\/(?![/\\])))([^]*)$/i.exec(link);
+  const parts = /^\s*((?:http:)?\/\/[^/?#\s'"]+|(?=\/(?![/\\])))([^]*)$/i.exec(link);
   if (parts === null || isNodeUrl(scope, site, link)) return link;
   const [, origin = '', path = ''] = parts;
   const address = `${origin}/`;
   const located = locationOf(scope, site, '/', address);
-  return located === address ? link : located + path.replace(/^\//, '');
+  if (located === address) return link;
+  if (isNodeUrl(scope, site, path)) return path;
+  return (origin === '' ? new URL(located).pathname : located) + path.replace(/^\//, '');
 }
 
 /** Whether a server has written its address as the browser has it, or the path of that. */
@@ -137,6 +147,6 @@ function isInside({ network, host: own, hostname }: Site, host: string): boolean
 }
 
 /** Whether a program means itself by this host. */
-function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || host.startsWith('127.');
+export function isLoopback(host: string): boolean {
+  return loopbackNames.includes(host) || host === '::1' || host.startsWith('127.');
 }

@@ -4,7 +4,7 @@
  * The service worker keeps control of the page. Only loading a new page needs the URL below the site's,
  * so navigations and reloads are redirected there.
  */
-import { belowRoot, belowSite, type Place } from '../root-paths.ts';
+import { belowRoot, inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
 import { intercept, translated } from './intercept.ts';
 
 /** The script tags of a bundler's output that was built for the root of a server. */
@@ -19,7 +19,7 @@ const ROUTER_START_MS = 5000;
  * @returns a function that shows the node URL while a navigation starts
  */
 export function manageAddress(place: Place): () => void {
-  const onNode = (url: string): string => belowSite(place, url);
+  const onNode = (url: string): string => linkBelowSite(place, url);
   const atRoot = (url: string): string => belowRoot(place, url);
   const replaceState = history.replaceState.bind(history);
   const isFrame = window !== parent;
@@ -38,12 +38,14 @@ export function manageAddress(place: Place): () => void {
 
   // Modules and deferred scripts run after this event.
   const start = (): void => {
-    if (document.querySelector(APP_SCRIPT) === null) return;
+    const { pathname } = new URL(place.siteUrl);
+    if (document.querySelector(`${APP_SCRIPT}:not([src^="${pathname}"])`) === null) return;
     showsRootPath = true;
     show(atRoot);
     // The router sees the links as the server wrote them.
     for (const link of document.querySelectorAll('a[href], area[href], base[href]')) {
-      const url = link.getAttribute('href') ?? '';
+      const written = link.getAttribute('href') ?? '';
+      const url = written.startsWith(pathname) ? location.origin + written : written;
       if (url !== atRoot(url)) link.setAttribute('href', atRoot(url).slice(location.origin.length));
     }
   };
@@ -51,6 +53,7 @@ export function manageAddress(place: Place): () => void {
 
   for (const name of ['pushState', 'replaceState'] as const) {
     intercept(History.prototype, name, (args) => {
+      args[2] = translated(args[2], (url) => inOrigin(place, url));
       // A frame has no reload button, so a root path that its script asks for does no harm.
       showsRootPath ||= isFrame && translated(args[2], onNode) !== args[2];
       if (showsRootPath) {
@@ -113,6 +116,8 @@ export function manageAddress(place: Place): () => void {
     // Browsers ignore a reload that starts inside this event.
     setTimeout(() => {
       if (navigationType === 'push') {
+        // The referrer must be a node URL.
+        prepareToLeave();
         location.assign(url);
         return;
       }

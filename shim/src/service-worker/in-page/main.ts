@@ -5,13 +5,16 @@
 import { PAGE_EVENT } from '../home-pages.ts';
 import type { ScriptCookie } from '../script-cookies.ts';
 import { manageAddress } from './address.ts';
+import { hideOuterReferrer, restoreMarkup, shareOrigin } from './appearance.ts';
 import { serveBlankFrames } from './blank-frames.ts';
 import { useNodeCookies } from './document-cookie.ts';
 import { takeOverDownloads } from './downloads.ts';
 import { keepElementsOnNode } from './elements.ts';
 import { trackEventSources } from './event-source.ts';
 import { dropKeepalive } from './keepalive.ts';
+import { keepLinksOnNode } from './links.ts';
 import { followOuterTargets } from './outer-targets.ts';
+import { routeRequests } from './requests.ts';
 import { connectWebSockets } from './web-socket.ts';
 
 const data = document.currentScript?.dataset ?? {};
@@ -21,7 +24,8 @@ document.currentScript?.remove();
 if (scope !== undefined && siteUrl !== undefined) {
   frameElement?.dispatchEvent(new Event(PAGE_EVENT));
   const prepareToLeave = manageAddress({ scope, siteUrl });
-  keepElementsOnNode({ scope, siteUrl }, prepareToLeave, decodeURIComponent(policies));
+  keepLinksOnNode({ scope, siteUrl }, prepareToLeave);
+  keepElementsOnNode({ scope, siteUrl }, decodeURIComponent(policies));
   serveBlankFrames({ scope, siteUrl }, decodeURIComponent(policies));
   takeOverDownloads({ scope, siteUrl });
   // cast: the gateway has written them.
@@ -29,5 +33,9 @@ if (scope !== undefined && siteUrl !== undefined) {
   trackEventSources();
   connectWebSockets({ scope, siteUrl }, nonce);
   dropKeepalive();
+  routeRequests({ scope, siteUrl });
+  shareOrigin({ scope, siteUrl });
+  restoreMarkup({ scope, siteUrl });
+  hideOuterReferrer();
   followOuterTargets();
 }

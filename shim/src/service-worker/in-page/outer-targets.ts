@@ -38,6 +38,6 @@ export function followOuterTargets(): void {
 }
 
 /** The parent if that is a node's page, and otherwise the window itself. */
-function outer(inner: Window): Window {
+export function outer(inner: Window): Window {
   return inner.frameElement !== null && MARK in inner.parent ? inner.parent : inner;
 }

@@ -54,6 +54,7 @@ export function gatewayTest(name: string, run: (servers: Servers) => Promise<voi
         pageScript: '',
         join: () => async (origin, signal) => connectSocket(await browser, origin, signal),
         mayRunScripts: ({ host }) => Promise.resolve(host === 'trusted'),
+        isBundled: () => Promise.resolve(true),
       });
     let gateway = start();
     const raw: Servers['raw'] = async (name, serve) => {

@@ -1,0 +1,84 @@
+/** The requests that a page's scripts send. This is also the page's half of `../aborts.ts`. */
+import { REQUEST_MARK } from '../aborts.ts';
+import { inOrigin, type Place } from '../root-paths.ts';
+import { intercept, translated } from './intercept.ts';
+
+/**
+ * Gives requests for the server's own address the page's origin, since the browser would otherwise apply its rules
+ * for other origins to them. Tells the service worker which requests are aborted.
+ */
+export function routeRequests(place: Place): void {
+  const toOrigin = <T>(url: T): T | string => translated(url, (one) => inOrigin(place, one));
+  const changeFirst = (args: unknown[]): void => {
+    if (args.length > 0) args[0] = toOrigin(args[0]);
+  };
+  markFetches();
+  markXmlHttpRequests();
+  for (const name of ['fetch', 'Request', 'EventSource'] as const)
+    intercept(window, name, changeFirst);
+  intercept(Navigator.prototype, 'sendBeacon', changeFirst);
+  intercept(XMLHttpRequest.prototype, 'open', (args) => {
+    if (args.length > 1) args[1] = toOrigin(args[1]);
+  });
+}
+
+/** A URL of this origin with a new mark, and the function that reports the abort of its request. */
+function marked(written: unknown): { url: string; abort: () => void } | undefined {
+  const url = URL.parse(String(written), document.baseURI);
+  if (!url?.href.startsWith(`${location.origin}/`)) return undefined;
+  url.hash = REQUEST_MARK + crypto.randomUUID();
+  return { url: url.href, abort: () => navigator.serviceWorker.controller?.postMessage(url.hash) };
+}
+
+function markFetches(): void {
+  const { Request } = window;
+  /** Each request has a signal, but these were given one. */
+  const abortable = new WeakSet<object>();
+  const canAbort = (...[input, init]: Parameters<typeof fetch>): boolean =>
+    Boolean(init?.signal) || (input instanceof Request && abortable.has(input));
+  window.Request = new Proxy(Request, {
+    construct(target, args: Parameters<typeof fetch>, newTarget): object {
+      // cast: constructors return objects.
+      const request = Reflect.construct(target, args, newTarget) as object;
+      if (canAbort(...args)) abortable.add(request);
+      return request;
+    },
+  });
+  const sendMarked = async (send: typeof fetch, ...[input, init]: Parameters<typeof fetch>) => {
+    const mark = marked(input instanceof Request ? input.url : input);
+    if (mark === undefined) return send(input, init);
+    if (!(input instanceof Request)) {
+      init?.signal?.addEventListener('abort', mark.abort);
+      return send(mark.url, init);
+    }
+    // The URL of a request cannot be changed, so it becomes the options of another.
+    const request = new Request(input, init);
+    const { method, signal } = request;
+    const body = ['GET', 'HEAD'].includes(method) ? null : await request.arrayBuffer();
+    signal.addEventListener('abort', mark.abort);
+    return send(new Request(mark.url, Object.defineProperty(request, 'body', { value: body })));
+  };
+  window.fetch = new Proxy(fetch, {
+    apply: (send, _receiver, args: Parameters<typeof fetch>) =>
+      canAbort(...args) ? sendMarked(send, ...args) : send(...args),
+  });
+}
+
+function markXmlHttpRequests(): void {
+  const aborts = new WeakMap<object, (() => void) | undefined>();
+  // After an abort or a timeout there is no status.
+  function abortUnlessDone(this: XMLHttpRequest): void {
+    if (this.readyState !== this.DONE || this.status === 0) aborts.get(this)?.();
+  }
+  function onchange(this: XMLHttpRequest): void {
+    if (this.readyState === this.DONE) abortUnlessDone.call(this);
+  }
+  intercept(XMLHttpRequest.prototype, 'open', (args, request) => {
+    // This ends the previous request without an event.
+    abortUnlessDone.call(request);
+    const mark = args.length > 1 ? marked(args[1]) : undefined;
+    aborts.set(request, mark?.abort);
+    if (mark !== undefined) args[1] = mark.url;
+    request.addEventListener('readystatechange', onchange);
+  });
+}

@@ -1,0 +1,40 @@
+/**
+ * Mixed content and a Content-Security-Policy block a request before a service worker sees it. These changes
+ * let the requests for a server's own address get that far.
+ */
+import { inOrigin, ownHosts, type Place } from './root-paths.ts';
+
+/** The directives for requests that the service worker receives. */
+const ROUTED = /^\s*(default|connect|font|img|media|script|style)-src(-elem)?\s/i;
+
+/**
+ * The loads that pass the service worker by, and that the page's script cannot always redirect in time, may not
+ * use `http:` or `ws:`. A policy cannot forbid a single host, but below HTTPS all others are blocked anyway.
+ */
+export const loopbackGuards = {
+  page: `frame-src 'self' https: blob: data: mailto: tel:; object-src 'self' https: blob: data:`,
+  worker: 'connect-src http: https: wss: blob: data:',
+};
+
+/** Makes policies that allow the server, as `'self'` or by its address, allow its other spellings too. */
+export function allowOwnAddress(place: Place, policies: string): string {
+  const [host] = ownHosts(place.siteUrl);
+  const root = new URL('/', place.scope).href;
+  // Firefox checks a request after it has been upgraded.
+  const schemes = root.startsWith('https:') ? ['http', 'https'] : ['http'];
+  const escaped = (url: string): string =>
+    url.replace(/[;,'"]/g, (one) => `%${one.charCodeAt(0).toString(16)}`);
+  // In a `<meta>` element, the semicolon of a character reference does not end a directive.
+  return policies.replace(/(?:&#?\w+;|[^;,])+/g, (directive) =>
+    directive.replace(/(?<=\S\s+)\S+/g, (source) => {
+      if (/^('|&#0*39;|&#x27;|&apos;)self\1$/i.test(source) && ROUTED.test(directive))
+        return [source, ...schemes.map((scheme) => `${scheme}://${host}`)].join(' ');
+      const url = URL.parse(source.includes('://') ? source : `http://${source}`)?.href ?? '';
+      if (!url.startsWith(`http://${host}/`)) return source;
+      const atRoot = inOrigin(place, url);
+      const onNode = escaped(place.siteUrl) + atRoot.slice(root.length);
+      // A report can pass the service worker by.
+      return /^\s*report-uri\s/i.test(directive) ? onNode : `${source} ${atRoot} ${onNode}`;
+    }),
+  );
+}
