@@ -129,6 +129,8 @@ export const tiers: Record<string, Part[]> = {
       'tests/assumptions/{flushes,nodejs,stack-traces}',
       { setup: ['strace'] },
     ),
+    node('frames-chromium', 'tests/browser/frames/*', { long, seconds: 20 }),
+    node('frames-firefox', 'tests/browser/frames/*', { long, env: firefox, seconds: 40 }),
     node('site-chromium', 'tests/browser/bundled-site/*', { long, seconds: 60 }),
     node('site-firefox', 'tests/browser/bundled-site/*', { long, env: firefox, seconds: 60 }),
     node('differential-chromium', 'tests/browser/differential/*', { long, seconds: 250 }),

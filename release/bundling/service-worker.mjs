@@ -20,9 +20,19 @@ export async function buildServiceWorker(directory) {
     footer: { js: `})(${BUILT_INS})` },
     write: false,
   });
+  const inWorker = await bundle({
+    ...common,
+    entryPoints: ['shim/src/service-worker/in-page/worker-main.ts'],
+    write: false,
+  });
   return bundle({
     ...common,
-    define: { PAGE_SCRIPT: JSON.stringify(outputFiles?.[0]?.text) },
+    define: {
+      PAGE_SCRIPT: JSON.stringify(outputFiles?.[0]?.text),
+      WORKER_SCRIPT: JSON.stringify(
+        `(PLACE=>{const{URL}=globalThis;${inWorker.outputFiles?.[0]?.text.trim()}})`,
+      ),
+    },
     // Pages get the source of this function for their WebSockets, so the file has the network stack only once.
     banner: { js: '(function backtabBundle() {' },
     footer: { js: '})();' },

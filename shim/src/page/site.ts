@@ -10,7 +10,7 @@ import { platform } from './platform.ts';
 const KEEP_EVERY_MS = 15_000;
 
 /** The service workers that this page keeps running, by their scope. */
-const kept = new Set<string>();
+const kept = new Map<string, ServiceWorkerRegistration>();
 
 /** Options for the URL of a node's web server. */
 export interface SiteOptions {
@@ -67,9 +67,11 @@ export async function openSite(site: Site, options: SiteOptions): Promise<string
     });
   });
   await activated(registration);
-  if (!kept.has(scope)) {
-    kept.add(scope);
-    const wake = (): void => registration.active?.postMessage(undefined);
+  const isKept = kept.has(scope);
+  // The last registration may have been removed.
+  kept.set(scope, registration);
+  if (!isKept) {
+    const wake = (): void => kept.get(scope)?.active?.postMessage(undefined);
     // It then starts while the site's servers do, and not at the first request.
     wake();
     every(platform.host, KEEP_EVERY_MS, wake);

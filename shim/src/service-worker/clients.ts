@@ -4,6 +4,9 @@ import type { Client } from './last-event-id.ts';
 /** How many clients are remembered. */
 const MAX_CLIENTS = 256;
 
+/** How long a script's request waits for its client, in milliseconds. */
+const STARTING_MS = 1000;
+
 /** Finds clients, and cancels the requests of those that have gone, which browsers do not. */
 export class Clients {
   readonly #get: (id: string) => Promise<Client | undefined>;
@@ -32,6 +35,26 @@ export class Clients {
     const [oldest = id] = this.#known.keys();
     if (this.#known.size > MAX_CLIENTS) this.#known.delete(oldest);
     return client;
+  }
+
+  /** Notes a worker whose script is being loaded. Firefox finds it only when that has run, with all its imports. */
+  expectWorker(id: string, url: string): void {
+    if (id !== '')
+      this.#known.set(
+        id,
+        Promise.resolve({ id, url, type: 'worker', postMessage: () => undefined }),
+      );
+  }
+
+  /** As {@link find}, but does not wait for ever for a worker from a blob, which nothing has announced. */
+  async senderOf(
+    id: string,
+    { destination }: Pick<Request, 'destination'>,
+  ): Promise<Client | undefined> {
+    if (destination !== 'script') return this.find(id);
+    const { promise: late, resolve } = Promise.withResolvers<undefined>();
+    const timer = setTimeout(resolve, STARTING_MS);
+    return Promise.race([this.find(id), late]).finally(() => clearTimeout(timer));
   }
 
   /**

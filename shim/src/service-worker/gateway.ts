@@ -151,8 +151,9 @@ export class Gateway {
     }
     if (context.assignments?.length) await this.#assign(site, context.assignments, context);
     await this.#assigned;
-    if (request.mode === 'navigate' && path.startsWith(`/${BLOB_PATH}blob:`))
-      return await this.#blobPage(site, path.slice(1 + BLOB_PATH.length));
+    const isWorker = request.destination.endsWith('worker');
+    if ((request.mode === 'navigate' || isWorker) && path.startsWith(`/${BLOB_PATH}blob:`))
+      return await this.#blobPage(site, path.slice(1 + BLOB_PATH.length), isWorker);
     const hasBody = request.method !== 'GET' && request.method !== 'HEAD';
     // A blob, since most small servers want to know the length before they take an upload.
     const body = hasBody ? await request.blob() : undefined;
@@ -257,19 +258,20 @@ export class Gateway {
   }
 
   /**
-   * A page that a script of the site has made. Its links are the browser's already.
+   * A page or a worker that a script of the site has made. Its links are the browser's already.
    *
    * @param query - what follows {@link BLOB_PATH}
    */
-  async #blobPage(site: Site, query: string): Promise<Response> {
+  async #blobPage(site: Site, query: string, isWorker: boolean): Promise<Response> {
     const { cookies, mayRunScripts } = this.#options;
     const blob = await (await fetch(query.replace(/&.*/, ''))).blob();
-    const headers = new Headers({ 'content-type': blob.type });
+    // A worker's blob needs no type.
+    const headers = new Headers({ 'content-type': isWorker ? 'text/javascript' : blob.type });
     for (const policies of new URLSearchParams(query).getAll('policy'))
       headers.append('content-security-policy', safePolicies(policies));
     const mayRun = await mayRunScripts(site);
     this.#setPolicies(site, headers, mayRun);
-    if (!mayRun) return new Response(blob, { headers });
+    if (!mayRun || isWorker) return new Response(blob, { headers });
     const additions = this.#additionsFor(site, headers, {
       cookies: await cookies.forScripts(site),
     });

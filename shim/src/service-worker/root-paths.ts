@@ -11,8 +11,8 @@ export interface Place {
 }
 
 /**
- * Below a site's URL, this and a `blob:` URL make the address of that blob as a page of the site. The parameters
- * `policy` that follow have the Content-Security-Policy that the page inherits.
+ * Below a site's URL, this and a `blob:` URL make the address of that blob as a page or a worker. The parameters
+ * `policy` that follow have the Content-Security-Policy that it inherits.
  */
 export const BLOB_PATH = '.backtab-blob?';
 

@@ -2,6 +2,7 @@
 import type { Client } from './last-event-id.ts';
 import { belowSite, inOrigin } from './root-paths.ts';
 import { siteAt, urlOf, type Site } from './sites.ts';
+import { warn } from './warnings.ts';
 
 /** The sites whose pages and workers may send requests. */
 export class Routes {
@@ -40,8 +41,20 @@ export class Routes {
     const found = siteAt(scope, client?.url ?? '') ?? siteAt(scope, referrer);
     const site = found?.site ?? (client && this.#lastSites.get(client));
     if (client && site) this.#lastSites.set(client, site);
-    const siteUrl = site ? urlOf(scope, site) : this.#ownerOf(url);
+    const siteUrl = site ? urlOf(scope, site) : (this.#ownerOf(url) ?? this.#soleSiteFor(client));
     return siteUrl === undefined ? undefined : siteAt(scope, belowSite({ scope, siteUrl }, url));
+  }
+
+  /** A worker with a `blob:` URL has nothing that names its site, and the browser may not even list it. */
+  #soleSiteFor(client: Client | undefined): string | undefined {
+    if (client?.url.startsWith('http')) return undefined;
+    if (this.#siteUrls.size === 1) return [...this.#siteUrls][0];
+    for (const siteUrl of this.#siteUrls)
+      warn(
+        siteUrl,
+        'A worker or frame without a node URL has asked for a root path, which several nodes could serve. The web host got the request; use a node URL.',
+      );
+    return undefined;
   }
 
   #ownerOf(url: string): string | undefined {

@@ -15,6 +15,7 @@ import { fragmentOf, homePageOf } from './home-pages.ts';
 import { hostLinkOf, type HostLinks } from './host-links.ts';
 import { askLastEventId, type Client } from './last-event-id.ts';
 import { networksOf } from './networks.ts';
+import { withPrelude } from './prelude.ts';
 import { answerReload, type WindowClient } from './reload.ts';
 import { ReplayGuard } from './replays.ts';
 import { Routes } from './routes.ts';
@@ -59,6 +60,9 @@ interface FetchEvent extends ExtendableEvent {
 
 /** The bundle of `in-page/main.ts`; `release/bundling/service-worker.mjs` defines it. */
 declare const PAGE_SCRIPT: string;
+
+/** That of `in-page/worker-main.ts`: a function of the site's place, on one line. */
+declare const WORKER_SCRIPT: string;
 
 /**
  * How long a response extends its event. Chromium stops a worker whose event lasts five minutes, but
@@ -138,6 +142,8 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
   const { request, clientId } = event;
   const deadline = Date.now() + MAX_EVENT_MS;
   if (request.mode === 'navigate') event.waitUntil(session.recordPages(event.resultingClientId));
+  if (request.destination.endsWith('worker'))
+    clients.expectWorker(event.resultingClientId, request.url);
   routes.add(site);
   const controller = aborts.controllerOf(request.url);
   let unwatch: (() => void) | undefined;
@@ -145,7 +151,7 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
     // What a page sends with `keepalive` is to outlast it.
     const isForPage = request.mode !== 'navigate' && !request.keepalive;
     clients.abortOrphans(isForPage ? clientId : '');
-    const client = await clients.find(clientId);
+    const client = await clients.senderOf(clientId, request);
     if (isForPage && client !== undefined) unwatch = clients.watch(clientId, controller);
     const isScript = request.mode !== 'navigate' && request.destination === '';
     const context = {
@@ -160,7 +166,12 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
       assignments:
         request.mode === 'navigate' ? await copies.assignments(ownerOf(urlOf(scope, site))) : [],
     };
-    return await replays.once(request, clientId, () => gateway.fetch(site, path, request, context));
+    const first = `${WORKER_SCRIPT}(${JSON.stringify({ scope, siteUrl: urlOf(scope, site) })});`;
+    return await withPrelude(
+      first,
+      request,
+      await replays.once(request, clientId, () => gateway.fetch(site, path, request, context)),
+    );
   } catch (error) {
     if (!(error instanceof GatewayError)) throw error;
     const directory = await readDirectory(host.locks(), site.network);
@@ -217,7 +228,7 @@ function answer(event: FetchEvent): Promise<Response> {
  */
 async function answerClient(event: FetchEvent): Promise<Response> {
   const { request, clientId } = event;
-  const found = await routes.find(await clients.find(clientId), request);
+  const found = await routes.find(await clients.senderOf(clientId, request), request);
   if (found?.path === undefined) return fetch(request);
   const response = await respond(event, found.site, found.path);
   // A root path has the same URL as a file of the web host, so the server comes first.

@@ -9,6 +9,7 @@ import {
 } from '../../../../shim/src/tool.ts';
 import { messageOf } from '../../../../builder/errors.ts';
 import { home, loadBundle } from './bundle.ts';
+import { recoverRegistration } from './recovery.ts';
 import { withRetries } from './retries.ts';
 import { DOWNLOAD_SHARE, fail, Session } from './session.ts';
 import { setFirstPath, showProgress, showSite, siteLoaded } from './stage.ts';
@@ -90,7 +91,10 @@ async function main(): Promise<void> {
   setFirstPath(plan.open?.path);
   const site = siteUrl(plan);
   // Its users report a failure.
-  site.catch(() => undefined);
+  site.then(
+    (url) => url && recoverRegistration(url, () => siteUrl(plan)),
+    () => undefined,
+  );
   await waitForTurn(plan, site);
   if (plan.open) bundle.keepCode(site, siteLoaded());
   await new Session(bundle, site).start();

@@ -2,9 +2,13 @@
  * Gives a document that has no service worker copies of the node's files. An editor saves the HTML of its
  * document, so no copy's URL gets into what can be edited: images and styles are replaced through CSS.
  */
-import { Copies, isOfNode, replaceEach } from './copies.ts';
+import type { Place } from '../root-paths.ts';
+import { warn } from '../warnings.ts';
+import { Copies, nodeUrlOf, pathOf, replaceEach } from './copies.ts';
+import type { Realm } from './embedded.ts';
 import { intercept } from './intercept.ts';
 import { Overrides, sizeAttributes } from './overrides.ts';
+import { allows, NO_PLAIN_HTTP, policyElement, type RequestKind } from './policies.ts';
 
 /** The start tag of a script up to its URL, and that URL. */
 const SCRIPT = /(<script\s(?:[^>]*?\s)?src\s*=\s*)("[^"]*"|'[^']*'|[^\s>]+)/gi;
@@ -12,21 +16,23 @@ const SCRIPT = /(<script\s(?:[^>]*?\s)?src\s*=\s*)("[^"]*"|'[^']*'|[^\s>]+)/gi;
 /** What an image has until its copy has loaded. */
 const whileLoading = { complete: false, naturalWidth: 0, naturalHeight: 0 };
 
-/** A window with the constructors of its own realm. */
-export type Realm = Window & typeof globalThis;
+/** The elements may be of either realm, so only their names tell their classes. */
+type Loader = HTMLImageElement & HTMLLinkElement & HTMLScriptElement;
 
 /** A document, with the methods that old scripts still call. */
 interface Writable extends Pick<Document, 'baseURI' | 'currentScript'> {
   write: (...parts: string[]) => void;
   writeln: (...parts: string[]) => void;
-  open: () => unknown;
-  close: () => unknown;
+  open: (...args: string[]) => unknown;
+  close: (...args: string[]) => unknown;
 }
 
 /** The document that a window without a URL has now. */
 export class BlankDocument {
   readonly #realm: Realm;
   readonly #document: Document;
+  readonly #place: Place;
+  readonly #policies: readonly string[];
   readonly #copies: Copies;
   readonly #overrides: Overrides;
   /** The images and sheets that have been dealt with. */
@@ -36,15 +42,29 @@ export class BlankDocument {
   /** Scripts run in the order in which the browser has tried them. */
   #scripts: Promise<unknown> = Promise.resolve();
 
-  constructor(realm: Realm) {
+  /** @param policies - the Content-Security-Policies that it has inherited */
+  constructor(realm: Realm, place: Place, policies: readonly string[]) {
+    this.#place = place;
+    this.#policies = policies;
     this.#realm = realm;
     this.#document = realm.document;
-    this.#copies = new Copies(realm.URL);
+    // The URLs end with the window that has made them.
+    this.#copies = new Copies(
+      place,
+      (blob) => realm.URL.createObjectURL(blob),
+      (url, kind) => this.#fetch(url, kind),
+    );
     this.#overrides = new Overrides(realm.document, realm.CSSStyleSheet);
   }
 
   /** Begins to watch the document. */
   start(): void {
+    // A policy stays in force without its element.
+    this.#document.querySelector('head')?.appendChild(policyElement(NO_PLAIN_HTTP)).remove();
+    // The result of a `javascript:` URL is noticed only when it has loaded.
+    if (this.#document.readyState === 'complete')
+      for (const element of this.#document.querySelectorAll<Loader>('img, link, script'))
+        this.#replace(element);
     const changes = { childList: true, subtree: true, attributeFilter: sizeAttributes };
     new MutationObserver(() => this.#scan()).observe(this.#document, changes);
     this.#scan();
@@ -58,11 +78,33 @@ export class BlankDocument {
     Object.defineProperty(prototype, 'src', source);
   }
 
+  #isOfNode(url: string): boolean {
+    return nodeUrlOf(this.#place, url) !== undefined;
+  }
+
+  async #fetch(written: string, kind: RequestKind): Promise<Blob | undefined> {
+    const url = nodeUrlOf(this.#place, written) ?? written;
+    const hasOtherWay =
+      kind === 'style' || (kind === 'img' && allows(this.#policies, kind, 'data:'));
+    if (!hasOtherWay && !allows(this.#policies, kind, 'blob:'))
+      this.#refuse(url, `add blob: to the Content-Security-Policy's ${kind}-src`);
+    const response = await fetch(url);
+    return response.ok ? response.blob() : undefined;
+  }
+
+  #refuse(url: string, why: string): void {
+    warn(
+      this.#place.siteUrl,
+      `A frame that a script fills cannot load ${pathOf(this.#place, url)}: ${why}.`,
+    );
+  }
+
   #scan(): void {
     const { images, baseURI } = this.#document;
     // `document.open` removes listeners.
     this.#listen(this.#document);
     for (const image of images) this.#watchImage(image);
+    this.#overrides.dropRemoved();
     this.#overrides.keepImageSizes();
     for (const { sheet } of this.#document.querySelectorAll('style'))
       if (sheet !== null && !this.#seen.has(sheet)) void this.#changeSheet(sheet);
@@ -82,22 +124,46 @@ export class BlankDocument {
 
   /** Hides what the real network has answered to an element, and gives it a copy. */
   readonly #onsettled = (event: Event): void => {
-    // cast: the elements may be of either realm, so only their names tell their classes.
-    const element = event.target as HTMLImageElement & HTMLLinkElement & HTMLScriptElement;
+    // cast: only such elements get these events.
+    if (event.isTrusted && this.#replace(event.target as Loader)) event.stopImmediatePropagation();
+  };
+
+  /** Returns whether the element gets a copy. */
+  #replace(element: Loader): boolean {
     const { localName, ownerDocument } = element;
-    if (!event.isTrusted || ownerDocument !== this.#document || localName === 'iframe') return;
+    if (ownerDocument !== this.#document || /frame|embed/.test(localName)) return false;
     const isSheet = localName === 'link' && element.relList.contains('stylesheet');
     const url = isSheet ? element.href : element.currentSrc || element.src || '';
     if (isSheet) this.#overrides.keepImageSizes();
-    if (!isOfNode(url)) return;
-    const isMedia = !isSheet && localName !== 'img' && localName !== 'script';
-    if (isMedia && element.isContentEditable) return;
-    event.stopImmediatePropagation();
-    if (isSheet) void this.#copies.ofSheet(url).then((copy) => (element.href = copy));
-    else if (isMedia) void this.#play(element, url);
+    if (!this.#isOfNode(url)) {
+      if (url.startsWith('http:')) this.#refuse(url, 'use https: for other servers');
+      return false;
+    }
+    if (isSheet) void this.#style(element, url);
     else if (localName === 'script') this.#run(element);
-    else void this.#show(element, url);
-  };
+    else if (localName === 'img') void this.#show(element, url);
+    else if (!element.isContentEditable) void this.#play(element, url);
+    else {
+      this.#refuse(url, 'it is in editable content');
+      return false;
+    }
+    return true;
+  }
+
+  async #style(link: HTMLLinkElement, url: string): Promise<void> {
+    if (allows(this.#policies, 'style', 'blob:') || !allows(this.#policies, 'style', "'self'")) {
+      link.href = await this.#copies.ofSheet(url);
+      return;
+    }
+    // The policy allows the original, and does not apply to a constructed sheet.
+    const sheet = new this.#realm.CSSStyleSheet({ media: link.media });
+    this.#overrides.adopt(link, sheet);
+    const css = await this.#copies.cssOf(url);
+    if (css?.includes('@import'))
+      this.#refuse(`the imports of ${url}`, "add blob: to the Content-Security-Policy's style-src");
+    sheet.replaceSync(css ?? '');
+    link.dispatchEvent(new Event(css === undefined ? 'error' : 'load'));
+  }
 
   /** Makes an image tell scripts about its copy. */
   #watchImage(image: HTMLImageElement): void {
@@ -105,7 +171,7 @@ export class BlankDocument {
     this.#seen.add(image);
     this.#listen(image);
     const url = (): string => image.currentSrc || image.src;
-    const isCopied = (): boolean => image.ownerDocument === this.#document && isOfNode(url());
+    const isCopied = (): boolean => image.ownerDocument === this.#document && this.#isOfNode(url());
     for (const name of ['complete', 'naturalWidth', 'naturalHeight'] as const) {
       const get = (): unknown =>
         isCopied()
@@ -134,13 +200,13 @@ export class BlankDocument {
   }
 
   async #play(element: HTMLElement & { src: string }, url: string): Promise<void> {
-    element.src = await this.#copies.ofFile(url);
+    element.src = await this.#copies.ofFile(url, 'media');
     if (element.localName === 'source') element.closest<HTMLMediaElement>('audio, video')?.load();
   }
 
   /** A script element runs only once, so another one runs the copy. */
   #run(script: HTMLScriptElement): void {
-    const copy = this.#copies.ofFile(script.src);
+    const copy = this.#copies.ofFile(script.src, 'script');
     this.#scripts = this.#scripts.then(async () => {
       const other = this.#document.createElement('script');
       for (const { name, value } of script.attributes)
@@ -180,12 +246,19 @@ export class BlankDocument {
     const pageFetch = fetch.bind(window);
     realm.fetch = (input, init) =>
       isCurrent() ? pageFetch(absolute(input), init) : ownFetch(input, init);
-    const PageRequest = XMLHttpRequest;
-    realm.XMLHttpRequest = new Proxy(realm.XMLHttpRequest, {
+    const ownBeacon = realm.navigator.sendBeacon.bind(realm.navigator);
+    realm.navigator.sendBeacon = (...args) =>
+      isCurrent() ? navigator.sendBeacon(...args) : ownBeacon(...args);
+    for (const name of ['XMLHttpRequest', 'EventSource'] as const) {
+      const ofPage = window[name];
       // cast: constructors return objects.
-      construct: (own, args, newTarget) =>
-        Reflect.construct(isCurrent() ? PageRequest : own, args, newTarget) as object,
-    });
+      const construct = (
+        own: NewableFunction,
+        args: unknown[],
+        newTarget: NewableFunction,
+      ): object => Reflect.construct(isCurrent() ? ofPage : own, args, newTarget) as object;
+      Reflect.set(realm, name, new Proxy(realm[name], { construct }));
+    }
   }
 
   /** A script with a URL stops the parser. So what is written from there on waits for the script's copy. */
@@ -203,7 +276,7 @@ export class BlankDocument {
         ?.href ?? '';
     inner.write = (...parts) => {
       const html = parts.join('');
-      const first = [...html.matchAll(SCRIPT)].find(([, , url]) => isOfNode(urlOf(url)));
+      const first = [...html.matchAll(SCRIPT)].find(([, , url]) => this.#isOfNode(urlOf(url)));
       const start = held ? 0 : first?.index;
       // What a running script writes goes to its own place.
       if (start === undefined || inner.currentScript !== null) {
@@ -213,7 +286,9 @@ export class BlankDocument {
       if (!held) write(html.slice(0, start));
       hold(async () => {
         const changed = replaceEach(html.slice(start), SCRIPT, async ([whole, tag, url]) =>
-          isOfNode(urlOf(url)) ? `${tag}"${await this.#copies.ofFile(urlOf(url))}"` : whole,
+          this.#isOfNode(urlOf(url))
+            ? `${tag}"${await this.#copies.ofFile(urlOf(url), 'script')}"`
+            : whole,
         );
         write(await changed);
       });
@@ -221,7 +296,8 @@ export class BlankDocument {
     inner.writeln = (...parts) => inner.write(...parts, '\n');
     for (const name of ['open', 'close'] as const) {
       const call = inner[name].bind(inner);
-      inner[name] = () => {
+      inner[name] = (...args) => {
+        if (args.length > 2) return this.#realm.open(...args);
         if (!held) return call();
         hold(() => void call());
         return name === 'open' ? inner : undefined;

@@ -2,51 +2,116 @@
  * A frame or a pop-up without a URL has no service worker, so what a script writes into it is asked of the
  * real network. The page, which has one, finds such windows and fetches for them.
  */
-import { belowSite, type Place } from '../root-paths.ts';
-import { BlankDocument, type Realm } from './blank-document.ts';
-import { policiesOf } from './blob-frames.ts';
-import { intercept } from './intercept.ts';
+import { linkBelowSite, type Place } from '../root-paths.ts';
+import { warn } from '../warnings.ts';
+import { BlankDocument } from './blank-document.ts';
+import { forwardOpen } from './document-open.ts';
+import { watchEmbedded, type Realm, type Watcher } from './embedded.ts';
+import { intercept, translated } from './intercept.ts';
+import { move } from './links.ts';
+import { allows, policiesOf } from './policies.ts';
+
+/** Whether the URL of a frame or a pop-up, as it is written, loads no page. */
+export function isBlank(url: unknown): boolean {
+  return /^\s*(about:|javascript:|$)/i.test(
+    url instanceof URL || typeof url === 'string' ? String(url) : '',
+  );
+}
 
 /**
  * Lets the frames and pop-ups that this page's scripts fill load from the node.
  *
  * @param policies - the page's Content-Security-Policy header
+ * @param watchers - get the elements of the page, and of those windows
  */
-export function serveBlankFrames(place: Place, policies: string): void {
+export function serveBlankFrames(
+  place: Place,
+  policies: string,
+  watchers: readonly Watcher[],
+): void {
+  const onNode = (url: string): string => linkBelowSite(place, url);
   const served = new WeakSet<Document>();
   const serve = (opened: Window | null): void => {
     const inner = documentOf(opened);
     if (inner === undefined || served.has(inner)) return;
+    // The URL does not tell whether it has come from a server, because `document.open` changes that.
+    const { name = '', responseStatus = 0 } = navigationOf(inner) ?? {};
+    if (name.startsWith('http') && responseStatus > 0) return;
     served.add(inner);
     // cast: the window of a document of this origin.
     const realm = opened as Realm;
-    if (realm.navigator.serviceWorker.controller !== null) return;
-    new BlankDocument(realm).start();
+    if (realm.navigator.serviceWorker.controller === null)
+      new BlankDocument(realm, place, policiesOf(policies)).start();
+    moveLinks(realm, onNode);
+    const PageSocket = WebSocket;
+    // The window may get another document.
+    realm.WebSocket = new Proxy(realm.WebSocket, {
+      construct: (own, args: [string], subclass): object =>
+        // cast: constructors return objects.
+        realm.document === inner
+          ? new PageSocket(...args)
+          : (Reflect.construct(own, args, subclass) as object),
+    });
     watch(realm);
   };
 
   /** The `srcdoc` that each window has got as a page of the site. */
   const shown = new WeakMap<Window, string>();
-  const serveFrame = (frame: HTMLIFrameElement, inner: Window | null): void => {
-    const url = documentOf(inner)?.URL;
-    if (inner === null || url === undefined) return;
-    if (frame.hasAttribute('srcdoc') && url !== 'about:srcdoc') {
+  const serveFrame = (frame: HTMLElement, inner: Window | null): void => {
+    const page = documentOf(inner);
+    if (inner === null || page === undefined) return;
+    const srcdoc = frame.getAttribute('srcdoc');
+    if (srcdoc !== null && page.URL !== 'about:srcdoc') {
       // Firefox gives it no service worker, and elsewhere only the referrer tells which node it belongs to.
-      const isLost = 'mozInnerScreenX' in window || !location.href.startsWith(place.scope);
-      if (!isLost || shown.get(inner) === frame.srcdoc || !allowsOwnFrames(policies)) return;
-      shown.set(inner, frame.srcdoc);
-      inner.location.replace(pageOf(frame));
-    } else if (/^(about:|javascript:|$)/i.test(frame.src)) serve(inner);
-    else if (belowSite(place, frame.src) !== frame.src) frame.src = belowSite(place, frame.src);
+      const isLost =
+        'mozInnerScreenX' in window ||
+        !location.href.startsWith(place.scope) ||
+        frame.ownerDocument !== document;
+      // No policy forbids `srcdoc`.
+      const mayMove = isLost && allows(policiesOf(policies), 'frame', "'self'");
+      if (!mayMove || shown.get(inner) === srcdoc) return;
+      shown.set(inner, srcdoc);
+      inner.location.replace(pageOf(srcdoc, frame.baseURI));
+    } else if (srcdoc !== null || isBlank(frame.getAttribute('src'))) serve(inner);
+    else if (page.URL === 'about:blank' && !Object.hasOwn(page, 'open')) {
+      // A script can also write into a frame whose page has not arrived. A later change of `src` would undo that.
+      for (const each of watchers) each.look(frame, []);
+      for (const name of ['open', 'write'] as const) intercept(page, name, () => serve(inner));
+    }
+  };
+
+  /** The URL that each frame has last been sent to after the host's 404. The node may redirect to the host. */
+  const recovered = new WeakMap<Window, string>();
+  /** No hook sees an assignment to the `location` of a window without a URL. */
+  const recover = (inner: Window): void => {
+    const page = documentOf(inner);
+    if (page === undefined || navigationOf(page)?.responseStatus !== 404) return;
+    if (inner.navigator.serviceWorker.controller !== null) return;
+    const url = onNode(page.URL);
+    if (recovered.get(inner) !== url) inner.location.replace(url);
+    else
+      warn(
+        place.siteUrl,
+        `A frame shows the web host's 404 for ${page.URL}: the browser has not asked the application.`,
+      );
+    recovered.set(inner, url);
   };
 
   const watch = (realm: Realm): void => {
     const { prototype } = realm.HTMLIFrameElement;
     const original = Object.getOwnPropertyDescriptor(prototype, 'contentWindow');
-    // cast: this getter returns a window.
-    const windowOf = (frame: HTMLIFrameElement): Window | null =>
-      original?.get?.call(frame) as Window | null;
-    const look = (frame: HTMLIFrameElement): void => serveFrame(frame, windowOf(frame));
+    const windowOf = (frame: HTMLElement): Window | null => {
+      // cast: these getters return a window.
+      if (frame.localName === 'iframe') return original?.get?.call(frame) as Window | null;
+      // cast: a `<frame>` has this property too.
+      return frame.localName === 'frame' ? (frame as HTMLIFrameElement).contentWindow : null;
+    };
+    const look = (frame: HTMLElement, assigned: readonly unknown[] = []): void => {
+      const inner = windowOf(frame);
+      // An assignment loads the frame anew, also with the same text.
+      if (inner !== null && assigned.includes('srcdoc')) shown.delete(inner);
+      serveFrame(frame, inner);
+    };
     // Scripts write into a frame as soon as they have added it.
     for (const name of ['contentDocument', 'contentWindow']) {
       const property = Object.getOwnPropertyDescriptor(prototype, name) ?? {};
@@ -54,26 +119,47 @@ export function serveBlankFrames(place: Place, policies: string): void {
       intercept(property, 'get', (_args, frame) => look(frame as HTMLIFrameElement));
       Object.defineProperty(prototype, name, property);
     }
-    const frames = realm.document.getElementsByTagName('iframe');
-    const changes = { childList: true, subtree: true, attributeFilter: ['srcdoc'] };
-    new MutationObserver((records) => {
-      for (const frame of [...frames]) {
-        // An assignment loads the frame anew, also with the same text.
-        const isSet = records.some(({ type, target }) => type === 'attributes' && target === frame);
-        const inner = windowOf(frame);
-        if (isSet && inner !== null) shown.delete(inner);
-        serveFrame(frame, inner);
-      }
-    }).observe(realm.document, changes);
+    const loaded = (frame: HTMLElement): void => {
+      look(frame);
+      const inner = windowOf(frame);
+      if (inner !== null) recover(inner);
+    };
+    watchEmbedded(realm, [...watchers, { look, loaded }]);
+
+    const open = realm.open.bind(realm);
+    realm.open = (url, ...rest) => {
+      const opened = open(translated(url, onNode), ...rest);
+      if (isBlank(url)) serve(opened);
+      return opened;
+    };
+    forwardOpen(realm);
   };
   watch(window);
+}
 
-  const open = window.open.bind(window);
-  window.open = (...args) => {
-    const opened = open(...args);
-    if (/^(about:blank)?$/.test(String(args[0] ?? ''))) serve(opened);
-    return opened;
+/** Keeps the links and forms of such a window on the node. */
+function moveLinks(realm: Realm, onNode: (url: string) => string): void {
+  const inner = realm.document;
+  const onuse = (event: Event): void => {
+    // cast: the elements may be of either realm, and only `submit` has a submitter.
+    const { target, submitter } = event as SubmitEvent & { target: Partial<Element> };
+    const link = target.closest?.<HTMLElement>('a:not([href^="#"]), area');
+    if (link && !link.isContentEditable) move(link, 'href', onNode);
+    if (event.type !== 'submit') return;
+    move(target.closest?.('form') ?? null, 'action', onNode);
+    move(submitter, 'formaction', onNode);
   };
+  const listen = (): void => {
+    for (const type of ['click', 'auxclick', 'contextmenu', 'submit'])
+      inner.addEventListener(type, onuse, true);
+  };
+  listen();
+  // `document.open` removes listeners.
+  new MutationObserver(listen).observe(inner, { childList: true });
+  intercept(inner, 'close', listen);
+  intercept(realm.HTMLFormElement.prototype, 'submit', (_args, form) =>
+    move(form, 'action', onNode),
+  );
 }
 
 /** A window's document, unless that has another origin. */
@@ -85,24 +171,19 @@ function documentOf(inner: Window | null): Document | undefined {
   }
 }
 
-/** Whether the page may show a page of the site in a frame. No policy forbids `srcdoc`. */
-function allowsOwnFrames(header: string): boolean {
-  return policiesOf(header)
-    .flatMap((policies) => policies.split(','))
-    .every((policy) => {
-      const directive = ['frame', 'child', 'default']
-        .map((name) => new RegExp(`(?:^|;)\\s*${name}-src\\b([^;]*)`, 'i').exec(policy)?.[1])
-        .find((sources) => sources !== undefined);
-      return directive === undefined || /\s('self'|\*)(\s|$)/i.test(directive);
-    });
+function navigationOf({ defaultView }: Document): PerformanceNavigationTiming | undefined {
+  // cast: entries of this type have that class.
+  return defaultView?.performance.getEntriesByType('navigation')[0] as
+    | PerformanceNavigationTiming
+    | undefined;
 }
 
-/** The URL of a page of the site with the frame's `srcdoc`. */
-function pageOf({ srcdoc, baseURI }: HTMLIFrameElement): string {
-  const base = Object.assign(document.createElement('base'), { href: baseURI }).outerHTML;
+/** The URL of a page of the site with a frame's `srcdoc`. */
+function pageOf(srcdoc: string, baseUrl: string): string {
+  const base = `<base href="${baseUrl.replaceAll('&', '&amp;')}">`;
   const parts = ['<!doctype html>', /<base\s[^>]*href/i.test(srcdoc) ? '' : base, srcdoc];
   const src = URL.createObjectURL(new Blob(parts, { type: 'text/html;charset=utf-8' }));
-  // `blob-frames.ts` translates it.
+  // `elements.ts` translates it.
   const page = Object.assign(document.createElement('iframe'), { src }).src;
   URL.revokeObjectURL(src);
   return page;

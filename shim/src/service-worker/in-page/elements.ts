@@ -2,43 +2,68 @@
  * Browsers choose the service worker for a new page or worker by its own URL. These hooks move such
  * URLs below the site's URL, just before the browser uses them.
  */
-import { belowSite, type Place } from '../root-paths.ts';
-import { trackBlobPages } from './blob-frames.ts';
+import { belowSite, BLOB_PATH, linkBelowSite, type Place } from '../root-paths.ts';
+import { warn } from '../warnings.ts';
+import { isBlank, serveBlankFrames } from './blank-frames.ts';
+import { trackBlobs } from './blob-urls.ts';
 import { intercept, translated } from './intercept.ts';
+import { objects } from './objects.ts';
+import { allows, policiesOf } from './policies.ts';
+import { isOpaque, sandboxedFrames } from './sandboxed-frames.ts';
 
 /**
- * Keeps workers, frames and new tabs on the node.
+ * Keeps workers, frames, objects and pop-ups on the node.
  *
  * @param policies - the page's Content-Security-Policy header
  */
 export function keepElementsOnNode(place: Place, policies: string): void {
-  const onNode = <T>(url: T): T | string => translated(url, (one) => belowSite(place, one));
+  const ofBlob = trackBlobs(place, policies);
 
-  for (const name of ['Worker', 'SharedWorker', 'open'] as const) {
+  for (const name of ['Worker', 'SharedWorker'] as const) {
     intercept(window, name, (args) => {
-      if (args.length > 0) args[0] = onNode(args[0]);
+      if (args.length === 0) return;
+      const all = policiesOf(policies);
+      if (allows(all, 'worker', 'blob:') && allows(all, 'worker', "'self'"))
+        args[0] = ofBlob(args[0], '');
+      args[0] = translated(args[0], (url) => belowSite(place, url));
+      if (String(args[0]).startsWith('data:'))
+        warn(
+          place.siteUrl,
+          'A worker with a data: URL has no origin, so its requests go to the real network. If it needs the application, make it from a Blob.',
+        );
     });
   }
 
-  const ofBlob = trackBlobPages(place, policies);
-  const frame = HTMLIFrameElement.prototype;
-  intercept(frame, 'setAttribute', (args, one) => {
-    if (args[0] === 'src') args[1] = onNode(ofBlob(one, args[1]));
+  const onNode = (url: string): string => linkBelowSite(place, url);
+  const blobPrefix = place.siteUrl + BLOB_PATH;
+  const sourceOf = <T>(frame: Element, url: T): T | string => {
+    if (isBlank(url)) return url;
+    // A frame without an origin cannot reach the service worker. Its sandbox may be set after its URL.
+    if (!isOpaque(frame)) return translated(ofBlob(url, 'text/html'), onNode);
+    return String(url).startsWith(blobPrefix)
+      ? String(url)
+          .slice(blobPrefix.length)
+          .replace(/&[^#]*/, '')
+      : translated(url, onNode);
+  };
+  const { prototype } = HTMLIFrameElement;
+  intercept(prototype, 'setAttribute', (args, frame) => {
+    if (args[0] === 'src') args[1] = sourceOf(frame, args[1]);
   });
-  const source = Object.getOwnPropertyDescriptor(frame, 'src') ?? {};
+  const source = Object.getOwnPropertyDescriptor(prototype, 'src') ?? {};
   // cast: a setter's receiver is the element, and not its descriptor.
-  intercept(
-    source,
-    'set',
-    (args, one) => (args[0] = onNode(ofBlob(one as HTMLIFrameElement, args[0]))),
-  );
-  Object.defineProperty(frame, 'src', source);
+  intercept(source, 'set', (args, frame) => (args[0] = sourceOf(frame as Element, args[0])));
+  Object.defineProperty(prototype, 'src', source);
   // Frames that come from `innerHTML` or a template pass neither hook.
-  const frames = document.getElementsByTagName('iframe');
-  new MutationObserver(() => {
-    for (const one of frames) {
-      const url = one.getAttribute('src') ?? '';
-      if (onNode(ofBlob(one, url)) !== url) one.setAttribute('src', url);
-    }
-  }).observe(document, { childList: true, subtree: true });
+  const look = (frame: Element): void => {
+    const url = (frame.localName.endsWith('frame') && frame.getAttribute('src')) || '';
+    // Its copy replaces the request.
+    if (isOpaque(frame) && !url.startsWith(blobPrefix)) return;
+    if (sourceOf(frame, url) !== url) frame.setAttribute('src', sourceOf(frame, url));
+  };
+  serveBlankFrames(place, policies, [
+    { look },
+    sandboxedFrames(place, policies),
+    objects(place, policies),
+  ]);
 }

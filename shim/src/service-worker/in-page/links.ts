@@ -22,7 +22,12 @@ function setBriefly(element: Element, name: string, value: string): void {
   setTimeout(() => undoes.splice(0).forEach((undo) => undo()));
 }
 
-function move(element: Element | null, name: string, spelling: (url: string) => string): void {
+/** Respells the URL in an attribute until the current task has ended. */
+export function move(
+  element: Element | null,
+  name: string,
+  spelling: (url: string) => string,
+): void {
   if (element) setBriefly(element, name, translated(element.getAttribute(name) ?? '', spelling));
 }
 

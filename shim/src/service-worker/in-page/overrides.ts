@@ -9,6 +9,7 @@ export class Overrides {
   readonly #rules: CSSStyleSheet;
   readonly #sizes: CSSStyleSheet;
   readonly #selectors = new Set<string>();
+  readonly #links = new WeakMap<CSSStyleSheet, Element>();
 
   /** @param Sheet - the class of the document's own window */
   constructor(document: Document, Sheet: typeof CSSStyleSheet) {
@@ -30,6 +31,19 @@ export class Overrides {
     const { adoptedStyleSheets } = this.#document;
     if (!adoptedStyleSheets.includes(this.#rules))
       adoptedStyleSheets.push(this.#rules, this.#sizes);
+  }
+
+  /** Adds a sheet in place of that of a `<link>` element. */
+  adopt(link: Element, sheet: CSSStyleSheet): void {
+    this.#links.set(sheet, link);
+    this.#document.adoptedStyleSheets.push(sheet);
+  }
+
+  /** Removes the sheets whose elements have gone. */
+  dropRemoved(): void {
+    const all = this.#document.adoptedStyleSheets;
+    const kept = all.filter((sheet) => this.#links.get(sheet)?.isConnected ?? true);
+    if (kept.length < all.length) this.#document.adoptedStyleSheets = kept;
   }
 
   /**
