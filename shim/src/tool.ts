@@ -67,6 +67,7 @@ export { decodeSnapshot } from './server/snapshot-file.ts';
 
 export { fragmentOf, PAGE_EVENT, pathWithin, setHomePage } from './service-worker/home-pages.ts';
 export { reloadPages } from './service-worker/reload.ts';
+export { linkBelowSite } from './service-worker/root-paths.ts';
 export { warn, watchWarnings } from './service-worker/warnings.ts';
 
 export type { FileSource } from './sim/disk/on-demand.ts';

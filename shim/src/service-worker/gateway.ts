@@ -300,9 +300,12 @@ export class Gateway {
     if (lastEventId !== undefined && lastEventId !== '') {
       headers.set('last-event-id', binaryString(new TextEncoder().encode(lastEventId)));
     }
-    if (from?.path !== undefined) headers.set('referer', originOf(from.site) + from.path);
+    if (from?.path?.startsWith(`/${BLOB_PATH}`) === false)
+      headers.set('referer', originOf(from.site) + from.path);
     if (request.method !== 'GET' && request.method !== 'HEAD') {
-      headers.set('origin', from === undefined ? 'null' : originOf(from.site));
+      const sender =
+        from ?? (request.mode === 'navigate' ? undefined : siteAt(scope, clientUrl ?? ''));
+      headers.set('origin', sender === undefined ? 'null' : originOf(sender.site));
     }
     headers.set('host', authorityOf(site));
     // Not X-Forwarded-Prefix and its relatives, which would change what servers that obey them answer.
@@ -384,7 +387,9 @@ export class Gateway {
         headers.set(name, allowOwnAddress({ scope, siteUrl: urlOf(scope, site) }, policies));
     }
     // A request for the server's own address is then no mixed content, and reaches the service worker.
-    const upgrade = scope.startsWith('https:') ? '; upgrade-insecure-requests' : '';
+    const isMixed =
+      scope.startsWith('https:') && !/^(localhost|127\.0\.0\.1)$/.test(site.hostname ?? '');
+    const upgrade = isMixed ? '; upgrade-insecure-requests' : '';
     headers.append(
       'content-security-policy',
       SANDBOX + (mayRunScripts ? ' allow-scripts' : '') + upgrade,

@@ -4,18 +4,13 @@
  */
 import { Tokenizer } from 'htmlparser2';
 import { binaryString, bytesOf } from '../net/http/byte-strings.ts';
+import { BROWSER_RELATION, sameOriginTags } from './link-kinds.ts';
 
 /** The attributes with one URL. */
 const linkAttributes = ['href', 'xlink:href', 'src', 'action', 'formaction'];
 
 /** The elements that load a page, which has a service worker only below the scope. */
 const navigatingTags = ['a', 'area', 'base', 'form', 'frame', 'iframe'];
-
-/** The elements that refuse another origin, or whose requests the service worker never receives. */
-const sameOriginTags = ['embed', 'object', 'track', 'use'];
-
-/** The relations of a `<link>` that the browser loads for itself. */
-const BROWSER_RELATION = /\b(icon|manifest|next|preconnect|prefetch|prerender|search)\b/;
 
 /** A character reference for `.`, `/` or `:`, which some templates write in attributes. */
 const PUNCTUATION = /&#(0*(4[67]|58)|x0*(2[ef]|3a));/gi;

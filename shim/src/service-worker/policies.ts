@@ -7,12 +7,15 @@ import { inOrigin, ownHosts, type Place } from './root-paths.ts';
 /** The directives for requests that the service worker receives. */
 const ROUTED = /^\s*(default|connect|font|img|media|script|style)-src(-elem)?\s/i;
 
+/** The sources of frames that cannot be a loopback address, with the names that development servers have. */
+const ELSEWHERE = "'self' https: blob: data: http://*.localhost:* http://*.test:*";
+
 /**
  * The loads that pass the service worker by, and that the page's script cannot always redirect in time, may not
  * use `http:` or `ws:`. A policy cannot forbid a single host, but below HTTPS all others are blocked anyway.
  */
 export const loopbackGuards = {
-  page: `frame-src 'self' https: blob: data: mailto: tel:; object-src 'self' https: blob: data:`,
+  page: `frame-src ${ELSEWHERE} mailto: tel:; object-src ${ELSEWHERE}`,
   worker: 'connect-src http: https: wss: blob: data:',
 };
 

@@ -17,6 +17,8 @@ const source = join(import.meta.dirname, 'canned-server.c');
 mkdirSync(at('responses'));
 mkdirSync(at('www/to-host'), { recursive: true });
 writeFileSync(at('www/to-host/index.html'), '<title>Host</title>');
+mkdirSync(at('www/docs'));
+writeFileSync(at('www/docs/index.html'), '<title>Docs</title>');
 execFileSync('cc', ['-pthread', source, '-o', at('server')]);
 execFileSync('node', [tool, 'cc', '-O1', '-pthread', source, '-o', at('server.wasm')]);
 const server = spawn(at('server'), ['127.0.0.1', '0', at('responses')]);
@@ -69,6 +71,12 @@ const responses = {
   'to-outside': redirect(`${outsideUrl}redirected`),
   'to-image': redirect(`${outsideUrl}image.svg`),
   'to-host': redirect(`${publicUrl}to-host/`),
+  'to-docs': redirect(`${publicUrl}docs/`),
+  'host-link': page(`<a href="${publicUrl}docs/">a</a>`),
+  'scriptless-link': page(
+    `<a href="${publicUrl}docs/">a</a>`,
+    "Content-Security-Policy: script-src 'none'",
+  ),
   missing: response('text/html', 'missing').replace('200 OK', '404 Not Found'),
   table: response('text/csv', 'a,b'),
   named: response('text/csv', 'c,d', 'Content-Disposition: attachment; filename="by server.csv"'),

@@ -394,6 +394,36 @@ suite("a bundle's page", () => {
     await tab.isAt('/to-host/', 'Host');
   });
 
+  test("only the server's links with the web host's name lead there", async () => {
+    const home = publicUrl + new URL(demo).pathname.slice(1);
+    const tab = await open(home);
+    const follow = async (): Promise<void> => {
+      await tab.page.mouse.click(400, 700);
+      await tab.page.evaluate('frames[0].document.links[0].click()');
+      const { page } = await opened(`${publicUrl}docs/`);
+      await becomes(() => page.title(), 'Docs');
+      await page.close();
+    };
+    await tab.shows('GET /');
+    await tab.evaluate(
+      `fetch('/host-link').then(async (it) => { document.body.innerHTML = await it.text() })`,
+    );
+    await follow();
+    await tab.run(
+      `Object.assign(document.createElement('a'), { href: origin + '/docs/' }).click()`,
+    );
+    await tab.shows('GET /docs/');
+    for (const path of ['/host-link', '/scriptless-link']) {
+      await tab.page.evaluate(`location.hash = '${path}'`);
+      const text = `document.querySelector('[aria-busy=true]') ?? frames[0].document.body.textContent`;
+      await becomes(() => tab.page.evaluate(`(${text}).includes('GET ${path}')`), true);
+      assert.doesNotMatch(String(await tab.page.evaluate(text)), /Referer/);
+      await follow();
+    }
+    await tab.page.evaluate(`location.hash = '/to-docs'`);
+    await tab.isAt('/docs/', 'Docs');
+  });
+
   const visible = (tab: Tab): Promise<unknown> =>
     tab.page.evaluate(`['header', '#address', '#nodes', '#more', '#problem']
       .filter((it) => document.querySelector(it).checkVisibility()).join(' ')`);

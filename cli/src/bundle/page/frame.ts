@@ -1,5 +1,5 @@
 /** The frame with the site. The tab's address and title follow it, and it follows the address. */
-import { fragmentOf, PAGE_EVENT, pathWithin } from '../../../../shim/src/tool.ts';
+import { fragmentOf, linkBelowSite, PAGE_EVENT, pathWithin } from '../../../../shim/src/tool.ts';
 import { openOutside } from './outside.ts';
 import { find } from './view.ts';
 
@@ -24,6 +24,11 @@ function noteTraversal(): void {
 noteTraversal();
 element.addEventListener('load', noteTraversal);
 
+function isRedirected(page: Document): boolean {
+  const [entry] = page.defaultView?.performance.getEntriesByType('navigation') ?? [];
+  return entry !== undefined && 'redirectCount' in entry && entry.redirectCount !== 0;
+}
+
 /** Shows the pages of one site. It fires `loadstart` and `load`. */
 export class SiteFrame extends EventTarget {
   readonly #site: string;
@@ -32,6 +37,8 @@ export class SiteFrame extends EventTarget {
   readonly #known = new WeakSet<Document>();
   // cast: `#follow` has written it.
   #kept = history.state as Kept | null;
+  /** The latest document with backtab's script. */
+  #scripted: Document | null = null;
   #isOpen = false;
   /** Whether the site's page is being loaded in place of one of the web host. */
   #isRecovering = false;
@@ -46,7 +53,10 @@ export class SiteFrame extends EventTarget {
     const path = this.#pathOf(traversedTo);
     if (path !== undefined) this.#showAddress(path);
     element.removeEventListener('load', noteTraversal);
-    element.addEventListener(PAGE_EVENT, () => this.#adopt());
+    element.addEventListener(PAGE_EVENT, () => {
+      this.#scripted = element.contentDocument;
+      this.#adopt();
+    });
     element.addEventListener('load', () => this.#onload());
     addEventListener('hashchange', () => {
       // The back button may be moving the frame too.
@@ -129,8 +139,9 @@ export class SiteFrame extends EventTarget {
   #onload(): void {
     const page = element.contentDocument;
     if (!this.#isOpen || page?.URL === 'about:blank') return;
-    // A history entry with a root path has brought a page of the web host. Twice in a row, the site redirects there.
-    const isOfHost = page !== null && !this.#known.has(page) && this.#isRootPath(page.URL);
+    // A history entry with a root path has brought a page of the web host, unless the site has redirected there.
+    const isOfHost =
+      page !== null && !this.#known.has(page) && this.#isRootPath(page.URL) && !isRedirected(page);
     this.#isRecovering = isOfHost && !this.#isRecovering;
     if (this.#isRecovering) {
       this.#load(this.#currentPath() ?? this.#firstPath, 'replace');
@@ -178,12 +189,29 @@ export class SiteFrame extends EventTarget {
   readonly #onnavigate = (event: NavigateEvent): void => {
     if (event.defaultPrevented) return;
     const { url, sameDocument } = event.destination;
+    const place = { scope: new URL('../..', this.#site).href, siteUrl: this.#site };
+    const onNode = linkBelowSite(place, url);
     const isOutside = /^https?:/.test(url) && !url.startsWith(`${location.origin}/`);
-    if (isOutside && event.cancelable) {
+    if (isOutside && onNode !== url) {
+      // This is the server's own address, which backtab's script handles. An SVG image, for example, has none.
+      if (element.contentDocument === this.#scripted && event.formData === null) return;
+      event.preventDefault();
+      if (event.formData === null) setTimeout(() => this.#window.location.assign(onNode));
+    } else if ((isOutside || this.#isHostLink(event)) && event.cancelable) {
       event.preventDefault();
       openOutside(event);
     } else if (!sameDocument || event.navigationType === 'traverse') this.#leaving = event;
   };
+
+  /** Whether a page without backtab's script follows a link to the web host. */
+  #isHostLink({ destination: { url, sameDocument }, sourceElement: link }: NavigateEvent): boolean {
+    if (!link || link.ownerDocument === this.#scripted || sameDocument || !this.#isRootPath(url))
+      return false;
+    return (
+      /^(https?:)?\/\//i.test(link.getAttribute('href') ?? '') ||
+      this.#isRootPath(link.ownerDocument.URL)
+    );
+  }
 
   #follow(): void {
     if (!this.#isOpen) return;

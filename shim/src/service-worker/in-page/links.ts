@@ -75,7 +75,7 @@ export function keepLinksOnNode(place: Place, prepareToLeave: () => void): void 
     if (link === undefined || !(event instanceof MouseEvent)) return;
     if (link instanceof HTMLElement && link.isContentEditable) return;
     const name = link.hasAttribute('href') ? 'href' : 'xlink:href';
-    if (isOfHost(link.getAttribute(name) ?? '')) {
+    if (isOfHost(link)) {
       setBriefly(link, 'target', '_blank');
       return;
     }
@@ -128,8 +128,8 @@ function isLink(target: EventTarget): target is Element {
   return [HTMLAnchorElement, HTMLAreaElement, SVGAElement].some((type) => target instanceof type);
 }
 
-/** The page's half of `../host-links.ts`. Returns whether a link, as it is written, means the web host. */
-function trackHostLinks(): (link: string) => boolean {
+/** The page's half of `../host-links.ts`. Returns whether a link means the web host. */
+function trackHostLinks(): (link: Element) => boolean {
   const known = new Set<string>();
   const receive = (event: MessageEvent<Partial<HostLinks> | null>): void => {
     if (event.data?.hostLinks === undefined) return;
@@ -137,7 +137,19 @@ function trackHostLinks(): (link: string) => boolean {
     for (const url of event.data.hostLinks) known.add(url);
   };
   navigator.serviceWorker.addEventListener('message', receive);
-  return (link) =>
-    /^(https?:)?\/\//i.test(link) &&
-    known.has(hostLinkOf(URL.parse(link, location.href)?.href ?? ''));
+  // A script may build the same URL from `location`.
+  const built = new WeakSet<object>();
+  const note = (_args: unknown[], link: object): void => {
+    if (link instanceof Element && !link.hasAttribute('href')) built.add(link);
+  };
+  const { prototype } = HTMLAnchorElement;
+  const property = Object.getOwnPropertyDescriptor(prototype, 'href') ?? {};
+  intercept(property, 'set', note);
+  Object.defineProperty(prototype, 'href', property);
+  intercept(prototype, 'setAttribute', note);
+  return (link) => {
+    const url = link.getAttribute('href') ?? '';
+    if (built.has(link) || !/^(https?:)?\/\//i.test(url)) return false;
+    return known.has(hostLinkOf(URL.parse(url, location.href)?.href ?? ''));
+  };
 }

@@ -11,6 +11,7 @@ import { keepListeners } from './document-open.ts';
 import { takeOverDownloads } from './downloads.ts';
 import { keepElementsOnNode } from './elements.ts';
 import { trackEventSources } from './event-source.ts';
+import { moveBeforeInsertion } from './insertions.ts';
 import { dropKeepalive } from './keepalive.ts';
 import { keepLinksOnNode } from './links.ts';
 import { followOuterTargets } from './outer-targets.ts';
@@ -36,6 +37,7 @@ if (scope !== undefined && siteUrl !== undefined) {
   connectWebSockets({ scope, siteUrl }, nonce);
   dropKeepalive();
   routeRequests({ scope, siteUrl });
+  moveBeforeInsertion({ scope, siteUrl });
   shareOrigin({ scope, siteUrl });
   restoreMarkup({ scope, siteUrl });
   hideOuterReferrer();

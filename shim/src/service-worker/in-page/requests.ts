@@ -12,6 +12,8 @@ export function routeRequests(place: Place): void {
   const changeFirst = (args: unknown[]): void => {
     if (args.length > 0) args[0] = toOrigin(args[0]);
   };
+  // It passes the service worker by. Not all browsers have it, so pages can do without.
+  Reflect.deleteProperty(window, 'fetchLater');
   markFetches();
   markXmlHttpRequests();
   for (const name of ['fetch', 'Request', 'EventSource'] as const)

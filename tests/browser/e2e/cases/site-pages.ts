@@ -199,6 +199,55 @@ export function testSitePages(pages: () => Pages): void {
   );
 
   siteTest(
+    assumption(
+      'a marked URL lets the service worker end a request that its page has aborted',
+      'shim/src/service-worker/aborts.ts',
+    ),
+    { '/slow': '' },
+    async (page) => {
+      const started = await serveCanned(
+        page,
+        { '*': html('$REQUEST'), '/slow': html('') },
+        'started',
+      );
+      const xhr = `const xhr = new XMLHttpRequest(); xhr.open('GET', 'http://web/slow'); xhr.send()`;
+      const abortSeven = async (code: string): Promise<void> => {
+        // The seventh arrives only if a connection is free.
+        for (let n = 0; n < 7; n++) {
+          await page.evaluate('delete self.endSlowResponse');
+          await inFrame(
+            page,
+            `{ const { signal } = self.stopper = new AbortController(); ${code}; 0 }`,
+          );
+          await page.waitForFunction('self.endSlowResponse', { polling: 20 });
+          await inFrame(page, 'stopper.abort()');
+        }
+      };
+      await abortSeven(`fetch('/slow', { signal })`);
+      await abortSeven(`fetch(new Request('/slow', { method: 'POST', body: 'a', signal }))`);
+      await abortSeven(`${xhr}; signal.onabort = () => xhr.abort()`);
+      await abortSeven(`${xhr}; signal.onabort = () => xhr.open('GET', '/')`);
+      await showFrame(page, started);
+      await abortSeven(`fetch('/slow', { signal })`);
+      const request = `new Request('/a#b', { method: 'PUT', body: 'abc', headers: { a: 1 } })`;
+      const sent = `fetch(${request}, { signal: new AbortController().signal })
+        .then(async (response) => response.url + await response.text())`;
+      assert.match(
+        String(await inFrame(page, sent)),
+        /\/a<.*PUT \/a .*\|A: 1\|.*Referer: http:\/\/started\/\|.*Length: 3\|/,
+      );
+    },
+  );
+
+  siteTest('text that looks like a frame stays as it is in inserted HTML', {}, async (page) => {
+    const frame = '<iframe src=http://web/a></iframe>';
+    const markup = `<textarea>${frame}</textarea><input value="${frame}"><!--${frame}-->`;
+    const read = `document.body.innerHTML = '${markup}';
+      Array.from(document.body.childNodes, (node) => node.value ?? node.data).join()`;
+    assert.equal(await inFrame(page, read), [frame, frame, frame].join());
+  });
+
+  siteTest(
     'a form of a page that shows its root path is sent with Origin and Referer',
     {
       '/app': html('<script defer src="/a.js"></script><form method=post action="/a"></form>'),

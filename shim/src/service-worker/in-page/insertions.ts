@@ -1,0 +1,89 @@
+/**
+ * Some elements load without the service worker as soon as a script inserts them, which is before an observer
+ * hears of it. These hooks move their addresses first.
+ */
+import { BROWSER_RELATION, sameOriginTags } from '../link-kinds.ts';
+import { inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
+import { intercept, translated } from './intercept.ts';
+
+const tags = ['frame', 'iframe', 'link', ...sameOriginTags];
+const attributes = ['data', 'href', 'src', 'xlink:href'];
+
+const ANY_TAG = new RegExp(`<(${tags.join('|')})\\s`, 'i');
+
+/** A comment, an element that contains text, or a start tag with its name in the second group. */
+const TOKEN =
+  /<!--.*?(?:-->|$)|<(script|style|textarea|title|xmp)[\s>].*?(?:<\/\1|$)|<([a-z][^\s/>]*)(?:=\s*"[^"]*"|=\s*'[^']*'|[^>])*>?/gis;
+const ATTRIBUTE = /(([^\s=]+)\s*=\s*)("[^"]*"|'[^']*'|[^\s>]*)/g;
+
+/** Moves frames and the like to the node, in the elements and the HTML that scripts add to the document. */
+export function moveBeforeInsertion(place: Place): void {
+  const moved = (tag: string, relation: string, url: string): string => {
+    if (!/^(https?:)?\//i.test(url) || (tag === 'link' && !BROWSER_RELATION.test(relation)))
+      return url;
+    const spelling = tag.endsWith('frame') ? linkBelowSite : inOrigin;
+    const result = translated(url, (one) => spelling(place, one));
+    return result !== url && /^\/(?!\/)/.test(url) ? result.slice(location.origin.length) : result;
+  };
+
+  const moveInNodes = (args: unknown[], receiver: object): void => {
+    if (receiver instanceof Node && !receiver.isConnected) return;
+    for (const node of args) {
+      if (!(node instanceof Element || node instanceof DocumentFragment)) continue;
+      if (node.isConnected && node.ownerDocument === document) continue;
+      for (const one of [
+        node,
+        ...(node.firstElementChild ? node.querySelectorAll(tags.join()) : []),
+      ]) {
+        if (!(one instanceof Element && tags.includes(one.localName))) continue;
+        for (const attribute of one.attributes) {
+          if (!attributes.includes(attribute.name)) continue;
+          const url = moved(one.localName, one.getAttribute('rel') ?? '', attribute.value);
+          if (url !== attribute.value) attribute.value = url;
+        }
+      }
+    }
+  };
+  for (const name of ['appendChild', 'insertBefore', 'replaceChild'] as const)
+    intercept(Node.prototype, name, moveInNodes);
+  for (const { prototype } of [Element, DocumentFragment])
+    for (const name of ['append', 'prepend', 'replaceChildren'] as const)
+      intercept(prototype, name, moveInNodes);
+  for (const { prototype } of [Element, CharacterData])
+    for (const name of ['after', 'before', 'replaceWith'] as const)
+      intercept(prototype, name, moveInNodes);
+  intercept(Element.prototype, 'insertAdjacentElement', moveInNodes);
+  intercept(Range.prototype, 'insertNode', moveInNodes);
+
+  const moveInTag = (token: string, _text: unknown, tag = ''): string => {
+    if (!tags.includes(tag.toLowerCase())) return token;
+    const [relation = ''] = /\srel\s*=\s*("[^"]*"|'[^']*'|\S*)/i.exec(token) ?? [];
+    return token.replace(ATTRIBUTE, (whole, start: string, name: string, value: string) =>
+      attributes.includes(name.toLowerCase())
+        ? start + value.replace(/[^"'&?#]+/, (url) => moved(tag.toLowerCase(), relation, url))
+        : whole,
+    );
+  };
+  const moveInHtml = (args: unknown[], receiver: object): void => {
+    // Editors parse their text in elements that load nothing.
+    const isLive =
+      receiver instanceof Node && receiver.getRootNode({ composed: true }) === document;
+    if (!isLive || /^(script|style|template|textarea|title|xmp)$/i.test(receiver.nodeName)) return;
+    for (const [index, html] of args.entries())
+      if (typeof html === 'string' && ANY_TAG.test(html))
+        args[index] = html.replace(TOKEN, moveInTag);
+  };
+  for (const [{ prototype }, name] of [
+    [Element, 'innerHTML'],
+    [Element, 'outerHTML'],
+    [ShadowRoot, 'innerHTML'],
+  ] as const) {
+    const property = Object.getOwnPropertyDescriptor(prototype, name) ?? {};
+    intercept(property, 'set', moveInHtml);
+    Object.defineProperty(prototype, name, property);
+  }
+  for (const { prototype } of [Element, ShadowRoot])
+    intercept(prototype, 'setHTMLUnsafe', moveInHtml);
+  intercept(Element.prototype, 'insertAdjacentHTML', moveInHtml);
+  for (const name of ['write', 'writeln'] as const) intercept(Document.prototype, name, moveInHtml);
+}
