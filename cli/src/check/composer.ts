@@ -17,6 +17,7 @@ interface Link {
 /**
  * Judges the project's platform packages, and those of the packages in its lock file.
  *
+ * @param root - `composer.json`, which may be absent.
  * @param lock - `composer.lock`, or the `installed.json` of the folder `vendor`.
  * @param withDev - Whether `require-dev` counts.
  * @throws ToolError
@@ -114,7 +115,13 @@ export function checkComposer(
         detail: `${by} conflicts with ${range.text}; use another release of it`,
       });
   }
-  if (findings.length + unchecked.length + locked.length === 0) {
+  if (!root.exists) {
+    const extensions = [...builtIn.libraries.keys()].flatMap(
+      (name) => /^ext-(.*)/.exec(name)?.[1] ?? [],
+    );
+    const detail = `the project has none; compare its documented requirements with the built-in extensions: ${extensions.join(', ')}`;
+    findings.push({ status: 'unknown', name: 'composer.json', detail });
+  } else if (findings.length + unchecked.length + locked.length === 0) {
     const detail = 'it requires nothing; add the extensions that the code uses to "require"';
     findings.push({ status: 'unknown', name: root.file, detail });
   }

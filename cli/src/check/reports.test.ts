@@ -204,7 +204,14 @@ test('without a lock file, only well-known dependencies are found, and the rest 
 
 test('a well-known pure library is decided, but only in the forms that are known', async () => {
   const cases = {
-    fits: ['Flask\ngunicorn', 'Django~=5.2\nPyYAML', 'Flask_SQLAlchemy', 'uvicorn[standard]'],
+    fits: [
+      'Flask\ngunicorn',
+      'gunicorn==27.0.1',
+      'celery==5.4.0\nclick-repl==0.3.0',
+      'Django~=5.2\nPyYAML',
+      'Flask_SQLAlchemy',
+      'uvicorn[standard]',
+    ],
     undecided: [
       ...['Django<2', 'Django>=99', 'flask\nJinja2==2.7', 'celery[zstd]', 'flask\nflask[other]'],
       'flask @ git+https://example.com/fork',
@@ -247,6 +254,12 @@ test('a compiled library is no problem if its user does without it', async () =>
     ['psycopg2-binary<2.9', 'psycopg2-binary', 'conflict'],
   ] as const)
     assert.equal((await statusesFor(listing(text), { python: plain }))[name], status, text);
+  const wagtail = {
+    ...installed('wagtail', '7', {}, ['willow[heif]']),
+    ...installed('willow', '1', {}, ['pillow-heif; extra == "heif"']),
+    ...installed('pillow_heif', '1', { '_pillow_heif.cpython-313-x86_64-linux-gnu.so': '' }),
+  };
+  assert.deepEqual(await statusesFor(wagtail), { 'pillow-heif': 'optional' });
 });
 
 test('composer.json and its lock file', async () => {
@@ -300,6 +313,15 @@ test('without composer.lock, the installed packages count', async () => {
   assert.deepEqual(await statuses(current), { 'ext-a': 'missing' });
   for (const all of [await statuses(current, ['dev']), await statuses(packages)])
     assert.deepEqual(all, { 'ext-a': 'missing', 'ext-b': 'missing' });
+});
+
+test('a PHP application without composer.json is undecided, and its libraries still count', async () => {
+  assert.match(await textFor({ 'index.php': '' }), /built-in extensions: .*pdo[^]*Undecided/);
+  const packages = [{ name: 'x/a', require: { 'ext-a': '*' } }];
+  assert.deepEqual(
+    await statusesFor({ 'vendor/composer/installed.json': JSON.stringify({ packages }) }),
+    { 'ext-a': 'missing', 'composer.json': 'unknown' },
+  );
 });
 
 test('installed libraries are judged by their modules and their metadata', async () => {

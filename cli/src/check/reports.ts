@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { fileError, ToolError } from '../../../builder/errors.ts';
 import type { BuiltIn, Language } from './built-in.ts';
 import { checkComposer } from './composer.ts';
-import { readJson, readToml } from './documents.ts';
+import { readJson, readToml, Value } from './documents.ts';
 import { archiveTree, directoryTree, fileOf, type FileTree } from './file-trees.ts';
 import { some, type Report } from './findings.ts';
 import { checkInstalled, hasLibraries } from './installed.ts';
@@ -23,6 +23,9 @@ export interface Choices extends Parts {
 }
 
 const MANIFEST = /^(requirements\.txt|pyproject\.toml|composer\.json)$/i;
+
+/** Composer's list of the packages in `vendor`. */
+const INSTALLED = 'composer/installed.json';
 
 /** Files that are not read, each with the command that makes a requirements file of it. */
 const otherFormats = new Map(
@@ -95,6 +98,10 @@ function filesOfProject(directory: string): string[] {
   });
   const other = names.find((name) => otherFormats.has(name));
   if (other !== undefined) throw otherFormat(join(directory, other));
+  // The archives of many PHP applications have no composer.json.
+  const isPhp = names.includes('index.php') && below.length === 0;
+  if (isPhp || existsSync(join(directory, 'vendor', INSTALLED)))
+    return [join(directory, 'composer.json')];
   throw new ToolError(
     `${directory} has no requirements.txt, composer.json, or pyproject.toml with dependencies; name the file${below.length > 0 ? `, such as ${some(below)}` : ''}`,
   );
@@ -122,7 +129,7 @@ function pylockOf(file: string): string | undefined {
 }
 
 function phpReport(file: string, { groups, builtInFor }: Choices): Report {
-  const root = readJson(file);
+  const root = existsSync(file) ? readJson(file) : new Value(undefined, file);
   // Composer can be given a file of another name.
   if (!MANIFEST.test(basename(file)) && !root.at('require').exists)
     throw new ToolError(
@@ -130,10 +137,7 @@ function phpReport(file: string, { groups, builtInFor }: Choices): Report {
     );
   // The archives of many applications have their libraries, and no lock file.
   const vendor = root.at('config', 'vendor-dir').text() || 'vendor';
-  const locks = [
-    file.replace(/\.json$/i, '.lock'),
-    beside(file, `${vendor}/composer/installed.json`),
-  ]
+  const locks = [file.replace(/\.json$/i, '.lock'), beside(file, `${vendor}/${INSTALLED}`)]
     .filter(existsSync)
     .slice(0, 1);
   const builtIn = builtInFor('PHP', dirname(file));
@@ -141,7 +145,7 @@ function phpReport(file: string, { groups, builtInFor }: Choices): Report {
   const hasDev = root.at('require-dev').entries().length > 0;
   return {
     ...checkComposer(root, locks.map(readJson)[0], withDev, builtIn),
-    files: [file, ...locks],
+    files: [root.exists ? file : dirname(file), ...locks],
     builtIn,
     skipped: hasDev && !withDev ? ['--group dev'] : [],
     included: hasDev && withDev ? ['--group dev'] : [],

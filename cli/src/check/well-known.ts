@@ -123,6 +123,7 @@ export const dispensable = new Map(
     greenlet: 'sqlalchemy',
     hiredis: 'django-redis[hiredis] redis[hiredis]',
     httptools: 'uvicorn[standard]',
+    'pillow-heif': 'willow[heif]',
     rignore: 'fastapi-cloud-cli',
     uvloop: 'uvicorn[standard]',
     watchfiles: 'uvicorn[standard]',
