@@ -173,6 +173,12 @@ await unlessUpToDate(files, async () => {
       plugins: [externalLibrary({ 'index.ts': 'backtab' })],
       outdir: join(output, 'site'),
     }),
+    bundle({
+      entryPoints: ['cli/src/bundle/page/storage/prelude.ts'],
+      format: 'iife',
+      minify: true,
+      outdir: join(output, 'site'),
+    }),
     // The host sends these two at each visit.
     bundle({
       entryPoints: ['cli/src/bundle/page/boot.ts', 'cli/src/bundle/page/service-worker.ts'],

@@ -62,7 +62,7 @@ export async function bundle(
   const site = new SiteFiles();
   const inputs = new Inputs();
   const scripts = addScripts(site, loaded.plan);
-  const serviceWorkerSize = addServiceWorker(site);
+  const serviceWorker = addServiceWorker(site);
   const packages = await readPackages(site, inputs, loaded);
   await readArchives(inputs, loaded);
   // Before the setup jobs, which such a library may be about to fail. Other commands need not load the parsers.
@@ -104,6 +104,7 @@ export async function bundle(
     contents: site.addDownload(Buffer.from(JSON.stringify(contents))),
     parts: site.parts,
     downloads: site.downloads,
+    serviceWorker: serviceWorker.part,
   };
   const values: Record<string, string> = {
     title: asText(title),
@@ -123,7 +124,7 @@ export async function bundle(
   await setImmediate();
   await setImmediate();
   writeSite(directory, site.all);
-  const first = sizeOf([...site.parts, scripts.part]) + serviceWorkerSize + page.length;
+  const first = sizeOf([...site.parts, scripts.part]) + serviceWorker.size + page.length;
   const later = sizeOf(contents.deferred);
   const more = later < 50_000 ? '' : `, and ${megabytes(later)} that are downloaded on demand`;
   await printLines([

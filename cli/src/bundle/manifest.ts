@@ -53,6 +53,8 @@ export interface Manifest {
   readonly downloads: readonly (readonly number[])[];
   /** The number of the download that has the {@link Contents}. */
   readonly contents: number;
+  /** The code that the service worker downloads. */
+  readonly serviceWorker: Part;
 }
 
 /** The contents of the element `#scripts`. */

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { ToolError } from '../../../builder/errors.ts';
 import type { Plan } from '../../../shim/src/tool.ts';
 import { addOwnLicenses } from './licenses.ts';
-import { SCRIPTS, SITE_MODULE, type Script, type Scripts } from './manifest.ts';
+import { SCRIPTS, SITE_MODULE, type Part, type Script, type Scripts } from './manifest.ts';
 import { ASSET } from './packages.ts';
 import type { SiteFiles } from './site-files.ts';
 
@@ -62,15 +62,16 @@ function throughImportMap(code: string): string {
     .replaceAll(/\bimport\("\.\//g, `import("${SCRIPTS}`);
 }
 
-/** Adds the service worker, and returns the bytes that a first visit downloads of it. */
-export function addServiceWorker(site: SiteFiles): number {
-  const bytes = Buffer.from(read(library, 'service-worker.js'));
+/** Adds the service worker, and returns its code and the bytes that a first visit downloads of it. */
+export function addServiceWorker(site: SiteFiles): { part: Part; size: number } {
+  const prelude = `const BUNDLE_PRELUDE = ${JSON.stringify(read(page, 'prelude.js').trimEnd())};`;
+  const bytes = Buffer.from(prelude + read(library, 'service-worker.js'));
   const part = site.addPart(bytes);
   const code = JSON.stringify({ ...part, plain: site.addPlain(bytes) });
   const loader = `const CODE = ${code};\n${read(page, 'service-worker.js')}`;
   // Its place decides the URLs of the nodes, which stay the same from one version to the next.
   site.all.set('service-worker.js', loader);
-  return loader.length + part.size;
+  return { part, size: loader.length + part.size };
 }
 
 /** Adds the editor, which few visitors open. */

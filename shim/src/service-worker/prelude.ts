@@ -9,7 +9,7 @@ const STRICT = /^(?:\s|\/\/.*[\r\n]|\/\*(?:(?!\*\/)[^])*\*\/)*(['"])use strict\1
 /** The statement that runs the script. Outside a bundle, it is empty. */
 export function preludeFor(scope: string): string {
   return typeof BUNDLE_PRELUDE === 'string'
-    ? `(function backtabPrelude(SCOPE){${BUNDLE_PRELUDE}})(${JSON.stringify(scope)});`
+    ? `(function(SCOPE){${BUNDLE_PRELUDE}})(${JSON.stringify(scope)});`
     : '';
 }
 

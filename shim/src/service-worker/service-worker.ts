@@ -15,7 +15,7 @@ import { fragmentOf, homePageOf } from './home-pages.ts';
 import { hostLinkOf, type HostLinks } from './host-links.ts';
 import { askLastEventId, type Client } from './last-event-id.ts';
 import { networksOf } from './networks.ts';
-import { withPrelude } from './prelude.ts';
+import { preludeFor, withPrelude } from './prelude.ts';
 import { answerReload, type WindowClient } from './reload.ts';
 import { ReplayGuard } from './replays.ts';
 import { Routes } from './routes.ts';
@@ -82,11 +82,13 @@ const session = new Session(async () =>
 
 const replays = new ReplayGuard(scope);
 
+const prelude = preludeFor(scope);
+
 const gateway = new Gateway({
   host,
   scope,
   cookies: new Cookies({ persistent: cachedCookies, session: session.store }),
-  pageScript: PAGE_SCRIPT,
+  pageScript: prelude + PAGE_SCRIPT,
   workerUrl: location.origin + location.pathname,
   join: networksOf(host),
   mayRunScripts,
@@ -168,7 +170,7 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
     };
     const first = `${WORKER_SCRIPT}(${JSON.stringify({ scope, siteUrl: urlOf(scope, site) })});`;
     return await withPrelude(
-      first,
+      prelude + first,
       request,
       await replays.once(request, clientId, () => gateway.fetch(site, path, request, context)),
     );

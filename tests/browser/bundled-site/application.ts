@@ -66,6 +66,25 @@ const responses = {
     '<script defer src="/script.js"></script>',
     'Content-Security-Policy: frame-src https://video.example',
   ),
+  long: page(`<title>Long</title><link rel="stylesheet" href="/paper.css"><nav>Menu</nav>
+    <img src="/image.svg" onload="top.loads = (top.loads ?? 0) + 1">${'<p>A row'.repeat(200)}<h1 id="end">End</h1>`),
+  paper: response(
+    'text/css',
+    `:root { scroll-behavior: smooth } body > p { height: 2rem; margin: 0; background: url(/image.svg) }
+    nav { height: 3000px } @page { size: A5 } @media print { nav, plaintext { display: none } h1 { break-before: page } }`,
+  ),
+  framed: response('text/html', '<title>Framed</title><p>'),
+  login: page('<input hidden autofocus><input id="user" autofocus>'),
+  worker: response(
+    'text/javascript',
+    `/* A comment. */ 'use strict';
+    indexedDB.open(name).onsuccess = async () => {
+      const file = await (await navigator.storage.getDirectory()).getFileHandle(name, { create: true });
+      self.held = await file.createSyncAccessHandle();
+      postMessage((function () { return this === undefined })());
+    }`,
+  ),
+  importer: response('text/javascript', 'import "/worker.js"'),
   text: response('text/plain', '$'),
   'to-text': redirect('/text.txt'),
   'to-outside': redirect(`${outsideUrl}redirected`),

@@ -23,8 +23,12 @@ after(async () => {
   rmSync(downloadPath, { recursive: true, force: true });
 });
 
-async function open(url: string, viewport = { width: 1280, height: 800 }): Promise<Tab> {
-  const page = await context.newPage();
+async function open(
+  url: string,
+  viewport = { width: 1280, height: 800 },
+  owner = context,
+): Promise<Tab> {
+  const page = await owner.newPage();
   await page.setViewport(viewport);
   await page.evaluate((href) => void setTimeout(() => location.assign(href)), url);
   return new Tab(page, !url.startsWith(plainUrl));
@@ -101,12 +105,74 @@ for (const kind of ['an ordinary server', 'a bundle']) {
       await tab.isAt('/text', kind === 'a bundle' ? 'Demo' : '');
     });
 
+    test("Back and Forward work after the browser's own reload", async () => {
+      const tab = await visit();
+      await tab.click('<a href="/two">a</a>');
+      await tab.shows('GET /two');
+      for (const [steps, before, next] of [
+        [-1, '/two', '/'],
+        [1, '/', '/two'],
+      ] as const) {
+        await tab.reloadByButton();
+        await tab.shows(`GET ${before}`);
+        await tab.go(steps);
+        await tab.shows(`GET ${next}`);
+      }
+    });
+
+    test('the keyboard needs no click, and each page gets its autofocus', async () => {
+      const tab = await visit('/long');
+      await tab.page.keyboard.press('PageDown');
+      await becomes(() => tab.evaluate('scrollY > 0'), true);
+      for (const path of ['/login?1', '/login?2']) {
+        await tab.run(`location = '${path}'`);
+        await tab.shows(`GET ${path}`);
+        await becomes(() => tab.evaluate('document.activeElement.id'), 'user');
+        if (kind === 'a bundle' && path.endsWith('2')) await tab.page.click('#toggle');
+        await tab.page.keyboard.type('me');
+        await becomes(() => tab.evaluate('user.value'), 'me');
+      }
+    });
+
+    test('a reload keeps the scroll position', async () => {
+      const tab = await visit('/long');
+      const reloads = [() => tab.reloadByButton(), () => tab.reload()];
+      if (kind === 'a bundle') reloads.push(() => tab.page.click('#reload'));
+      for (const [index, reload] of reloads.entries()) {
+        await tab.evaluate(`self.isOld = true; if (${index}) history.replaceState(null, '', '#end');
+          scrollTo({ top: ${4000 + index}, behavior: 'instant' })`);
+        await reload();
+        await tab.shows('GET /long');
+        await becomes(() => tab.evaluate('scrollY'), 4000 + index);
+      }
+    });
+
     test('a pop-up reaches its opener', async () => {
       const tab = await visit();
       await tab.run(`self.secret = 7; open('/two', 'picker', 'width=300')`);
       const popup = await opened('/two');
       await popup.shows('GET /two');
       assert.equal(await popup.evaluate('opener.secret'), 7);
+    });
+
+    test('Web Storage has only the keys and events of the application', async () => {
+      const tab = await visit();
+      await tab.evaluate(`seen = []; onstorage = (event) => seen.push(event.key, event.storageArea === sessionStorage);
+        dispatchEvent(new StorageEvent('storage', { key: 'made', storageArea: sessionStorage }));
+        document.body.prepend(Object.assign(document.createElement('iframe'), { src: '/framed' }))`);
+      await becomes(
+        () => tab.evaluate('frames[0].document.readyState + frames[0].document.title'),
+        'completeFramed',
+      );
+      await tab.evaluate(
+        `frames[0].eval("sessionStorage.a = 1; delete sessionStorage.a; Storage.prototype.setItem.call(sessionStorage, 'b', 2)")`,
+      );
+      await becomes(() => tab.evaluate('seen.join()'), 'made,true,a,true,a,true,b,true');
+      const look = `it = sessionStorage; JSON.stringify([{ ...it }, it.length, it.key(0), it.key(1), it instanceof Storage, String(it), it.clear(), it.length])`;
+      assert.equal(
+        await tab.evaluate(look),
+        '[{"b":"2"},1,"b",null,true,"[object Storage]",null,0]',
+      );
     });
 
     test('links with "download" save files, and the page stays', async () => {
@@ -435,6 +501,101 @@ suite("a bundle's page", () => {
     assert.deepEqual(await size(tab), [390, 664]);
     await tab.page.setViewport({ width: 1280, height: 800 });
     await becomes(() => visible(tab), 'header #address #nodes');
+  });
+
+  test("the logs leave the site 1,024 pixels of a laptop's screen", async () => {
+    const tab = await open(demo);
+    await tab.shows('GET /');
+    for (const [width, left] of [
+      [1024, 1024],
+      [1279, 1279],
+      [1280, 1024],
+      [1536, 1024],
+    ] as const) {
+      await tab.page.setViewport({ width, height: 720 });
+      await becomes(() => tab.evaluate('innerWidth'), left);
+      assert.equal(await visible(tab), 'header #address #nodes');
+    }
+  });
+
+  test('printing gives the sheets of an ordinary server, and leaves the page as it was', async () => {
+    // Puppeteer takes the document that Firefox prints for a tab that never closes.
+    await using own = await fresh.browser.createBrowserContext();
+    const sheets: number[] = [];
+    for (const url of [`${plainUrl}long`, `${demo}#/long`]) {
+      const tab = await open(url, undefined, own);
+      await tab.shows('GET /long');
+      await tab.evaluate(`scrollTo({ top: 500, behavior: 'instant' });
+        onbeforeprint = () => end.after(end.cloneNode(true)); 0`);
+      sheets.push(await tab.print());
+      const state = `[scrollY, top.loads, top.document.querySelectorAll('body').length, document.hasFocus()]`;
+      await becomes(() => tab.evaluate(state), [500, 1, 1, true]);
+    }
+    assert.ok(Math.min(...sheets) > 5);
+    assert.equal(sheets[1], sheets[0]);
+  });
+
+  test("Ctrl+P prints the site's own window, unless the application takes that key", async () => {
+    const tab = await open(demo);
+    await tab.shows('GET /');
+    await tab.evaluate(`seen = []; print = () => seen.push('printed');
+      onkeydown = ({ key }) => key !== 'p' || seen.push(key) > 1; 0`);
+    await tab.page.keyboard.down('Control');
+    await tab.page.keyboard.type('pp');
+    await tab.page.keyboard.up('Control');
+    await becomes(() => tab.evaluate('seen.join()'), 'p,p,printed');
+  });
+
+  test('Reset deletes the storage that the application has created, and no other', async () => {
+    const create = (name: string): string => `(async () => {
+      localStorage.${name} = 1; sessionStorage.setItem('${name}', 1);
+      await new Promise((done) => (indexedDB.open('${name}').onsuccess = ({ target }) => done(self.db = target.result)));
+      await caches.open('${name}');
+      await navigator.storageBuckets?.open('${name}');
+      const root = await navigator.storage.getDirectory();
+      await (await root.getDirectoryHandle('${name}', { create: true })).getFileHandle('a', { create: true });
+    })()`;
+    const neighbor = await open(bundle());
+    await neighbor.shows('GET /');
+    // A bundle's own page is like any other of the host.
+    await neighbor.page.evaluate(create('older'));
+    const tab = await open(demo);
+    await tab.shows('GET /');
+    assert.equal(await tab.evaluate('localStorage.older'), '1');
+    for (const name of ['older', 'own']) await tab.evaluate(create(name));
+    await tab.evaluate(`localStorage.own = localStorage.host = localStorage.neighbor = 2;
+      document.cookie = 'kept=1';
+      onpagehide = () => (localStorage.draft = 1);
+      document.body.appendChild(document.createElement('iframe')).contentWindow.localStorage.framed = 1`);
+    for (const args of [
+      `'/worker.js', { name: 'classic' }`,
+      `URL.createObjectURL(new Blob(['importScripts(origin + "/worker.js")'])), { name: 'blob' }`,
+      `'/importer.js', { name: 'module', type: 'module' }`,
+    ]) {
+      await tab.evaluate(`isStrict = undefined; worker = new Worker(${args});
+        worker.onmessage = worker.onerror = (event) => (isStrict = event.data ?? event.message ?? 'failed'); 0`);
+      await becomes(async () => [args, await tab.evaluate('isStrict')], [args, true]);
+    }
+    await tab.click('<a href="/two" target="_blank">a</a>');
+    const second = await opened('/two');
+    await second.shows('GET /two');
+    await second.evaluate(create('second'));
+    await neighbor.page.evaluate(create('host'));
+    await neighbor.evaluate(create('neighbor'));
+
+    await tab.page.bringToFront();
+    await tab.evaluate('self.isOld = true; top.confirm = (text) => (top.asked = text); 0');
+    await tab.page.click('#reset');
+    await tab.shows('GET /');
+    assert.match(String(await tab.page.evaluate('asked')), /Cookies stay.* older .* other sites/);
+    const lists = await tab.evaluate(`(async () => [
+      Object.keys(localStorage), (await indexedDB.databases()).map(({ name }) => name), await caches.keys(),
+      await (navigator.storageBuckets ?? caches).keys(), await Array.fromAsync((await navigator.storage.getDirectory()).keys()),
+    ].map((names) => names.filter((name) => !name.startsWith('backtab')).sort().join()).join(' '))()`);
+    assert.equal(lists, Array(5).fill('host,neighbor,older').join(' '));
+    for (const each of [tab, second])
+      await becomes(() => each.evaluate('sessionStorage.length'), 0);
+    assert.equal(await tab.evaluate('document.cookie'), 'kept=1');
   });
 
   test('the author can name the first page, and hide the bar and the logs', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { inflateSync } from 'node:zlib';
 import type { Page } from 'puppeteer-core';
 
 /** Waiting ends only if something is broken. */
@@ -57,6 +58,23 @@ export class Tab {
   async reload(): Promise<void> {
     await this.evaluate('self.isOld = true');
     await this.page.evaluate('void setTimeout(() => location.reload())');
+  }
+
+  /** Reloads the tab as the browser's button does, which in Firefox differs from a script's reload. */
+  async reloadByButton(): Promise<void> {
+    await this.evaluate('self.isOld = true');
+    // Puppeteer can miss the end of a navigation in Firefox.
+    this.page.reload().catch(() => undefined);
+  }
+
+  /** Prints the tab as the browser's menu does, and resolves to the number of sheets. */
+  async print(): Promise<number> {
+    const pdf = Buffer.from(await this.page.pdf({ preferCSSPageSize: true })).toString('latin1');
+    // Firefox compresses the objects.
+    const objects = pdf.replace(/\/ObjStm[^]*?stream\r?\n([^]*?)endstream/g, (_all, data: string) =>
+      inflateSync(Buffer.from(data, 'latin1')).toString('latin1'),
+    );
+    return objects.match(/\/Type\s*\/Page\b/g)?.length ?? 0;
   }
 
   /** Waits until the tab's address names this path, and the tab has this title. */

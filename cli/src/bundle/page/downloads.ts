@@ -68,12 +68,17 @@ export class Downloads {
     return (await (await this.#cache)?.match(url)) ?? Response.error();
   }
 
+  /** Resolves to the cache's entries that are none of these files. */
+  async others(parts: readonly Part[]): Promise<Request[]> {
+    const current = new Set(parts.map((part) => this.#urlOf(part)));
+    return (await (await this.#cache)?.keys())?.filter(({ url }) => !current.has(url)) ?? [];
+  }
+
   /** Removes the files of the site's other versions, and stores what has not fitted before. It never rejects. */
   async keepOnly(parts: readonly Part[]): Promise<void> {
-    const current = new Set(parts.map((part) => this.#urlOf(part)));
     try {
       const cache = await this.#cache;
-      const old = (await cache?.keys())?.filter(({ url }) => !current.has(url)) ?? [];
+      const old = await this.others(parts);
       for (const request of old) await cache?.delete(request);
       await this.stored();
       if (old.length === 0) return;

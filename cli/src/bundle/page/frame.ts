@@ -1,6 +1,10 @@
 /** The frame with the site. The tab's address and title follow it, and it follows the address. */
 import { fragmentOf, linkBelowSite, PAGE_EVENT, pathWithin } from '../../../../shim/src/tool.ts';
+import { autofocus } from './focus.ts';
 import { openOutside } from './outside.ts';
+import { watchSheets } from './paper-copy.ts';
+import { printByKey } from './print.ts';
+import { keepPosition, restorePosition, takePosition, type Position } from './scroll.ts';
 import { find } from './view.ts';
 
 /** What the tab's history entry keeps of the site's, for a reload. */
@@ -8,6 +12,9 @@ interface Kept {
   readonly path?: string;
   readonly state?: unknown;
 }
+
+/** How long a page may take to unload, in milliseconds. It can ask the visitor, who can refuse. */
+const UNLOAD_MS = 5000;
 
 const ownTitle = document.title;
 const input = find('#address input', HTMLInputElement);
@@ -39,6 +46,8 @@ export class SiteFrame extends EventTarget {
   #kept = history.state as Kept | null;
   /** The latest document with backtab's script. */
   #scripted: Document | null = null;
+  /** Where the page that is being loaded again was scrolled to. */
+  #position = takePosition();
   #isOpen = false;
   /** Whether the site's page is being loaded in place of one of the web host. */
   #isRecovering = false;
@@ -58,6 +67,7 @@ export class SiteFrame extends EventTarget {
       this.#adopt();
     });
     element.addEventListener('load', () => this.#onload());
+    addEventListener('pagehide', () => keepPosition(this.#position ?? this.#currentPosition()));
     addEventListener('hashchange', () => {
       // The back button may be moving the frame too.
       if (!this.#isOpen || this.#leaving?.navigationType === 'traverse') return;
@@ -74,15 +84,21 @@ export class SiteFrame extends EventTarget {
 
   /** Loads the page that the tab's address names. */
   open(): void {
+    this.#position ??= this.#currentPosition();
     this.#isOpen = true;
     this.#load(this.#wantedPath(), 'replace');
   }
 
-  /** Removes the page. */
-  close(): void {
-    if (this.#isOpen) this.#window.location.replace('about:blank');
+  /** Removes the page, and resolves when its scripts have ended. */
+  async close(): Promise<void> {
+    if (!this.#isOpen) return;
+    this.#window.location.replace('about:blank');
     this.#isOpen = false;
     document.title = ownTitle;
+    await new Promise((resolve) => {
+      element.addEventListener('load', resolve, { once: true });
+      setTimeout(resolve, UNLOAD_MS);
+    });
   }
 
   /** Goes to a path, by default that of the first page. */
@@ -108,6 +124,13 @@ export class SiteFrame extends EventTarget {
     return this.#pathOf(element.contentDocument?.URL);
   }
 
+  #currentPosition(): Position | undefined {
+    const path = this.#isOpen ? this.#currentPath() : undefined;
+    if (path === undefined || this.#window.history.scrollRestoration === 'manual') return undefined;
+    const { scrollX: left, scrollY: top } = this.#window;
+    return left !== 0 || top !== 0 ? { path, left, top } : undefined;
+  }
+
   #pathOf(url = ''): string | undefined {
     if (url.startsWith(this.#site)) return pathWithin(url.slice(this.#site.length - 1));
     // A single-page app has that path as its address.
@@ -128,9 +151,12 @@ export class SiteFrame extends EventTarget {
 
   #load(path: string, how: 'assign' | 'replace'): void {
     const isJump = this.#isJump(path);
-    // Only these two can be used while the frame has a page of another origin.
-    if (how === 'replace') this.#window.location.replace(this.#urlOf(path));
-    else this.#window.location.href = this.#urlOf(path);
+    // A jump to the current fragment would lose the scroll position.
+    if (!isJump || path !== this.#currentPath()) {
+      // Only these two can be used while the frame has a page of another origin.
+      if (how === 'replace') this.#window.location.replace(this.#urlOf(path));
+      else this.#window.location.href = this.#urlOf(path);
+    }
     if (isJump) this.#window.location.reload();
     input.value = path;
     this.dispatchEvent(new Event('loadstart'));
@@ -165,6 +191,12 @@ export class SiteFrame extends EventTarget {
       else if (kept?.state && kept.path === this.#currentPath())
         inner.history.replaceState(kept.state, '');
       this.#leaving = undefined;
+      if (this.#position && this.#position.path === this.#currentPath())
+        restorePosition(inner, this.#position);
+      this.#position = undefined;
+      autofocus(page);
+      printByKey(inner);
+      watchSheets(page);
       const changes = { childList: true, characterData: true, subtree: true };
       new MutationObserver(() => this.#showTitle()).observe(page, changes);
       if ('navigation' in window) {

@@ -14,6 +14,7 @@ import { withRetries } from './retries.ts';
 import { DOWNLOAD_SHARE, fail, Session } from './session.ts';
 import { setFirstPath, showProgress, showSite, siteLoaded } from './stage.ts';
 import { arrange, say } from './view.ts';
+import { updateWorker } from './worker-update.ts';
 
 export { downloadedUrl } from './bundle.ts';
 
@@ -26,11 +27,13 @@ async function siteUrl({ open, hostname, network: name }: Plan): Promise<string 
   // The browser reports a failed download of the service worker's script as a TypeError.
   const attemptsFor = (error: unknown): number | undefined =>
     error instanceof Error && error.cause instanceof TypeError ? undefined : 1;
+  const updated = open && updateWorker();
   const url =
     open &&
     (await withRetries(() => network(name).url(open.host, open.port, options), attemptsFor));
   // Full storage must not make the site unusable.
   if (url) await setHomePage(url, location.origin + location.pathname).catch(() => undefined);
+  await updated;
   return url;
 }
 

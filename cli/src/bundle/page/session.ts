@@ -15,6 +15,7 @@ import { withoutSetup } from '../without-setup.ts';
 import type { Bundle, EditableFile } from './bundle.ts';
 import { FilesPanel } from './files-panel.ts';
 import { closeSite, reloadSite, showProgress, showSite, siteLoaded } from './stage.ts';
+import { deleteCreated } from './storage/created.ts';
 import { Stored } from './stored.ts';
 import { upgradeOr } from './version.ts';
 import { find, NodeView, say } from './view.ts';
@@ -30,6 +31,10 @@ const HEAD_START_MS = 5000;
 
 /** What a node prints when a read from an image fails. Its program gets EIO, and may keep running. */
 const READ_FAILURE = 'backtab: cannot read from ';
+
+const RESET_QUESTION = `Delete this application's data in this browser?
+
+That includes the servers' files, your edits, and the storage that its pages have created. Cookies stay, and so do older storage and the data of other sites.`;
 
 const resetButton = find('#reset', HTMLButtonElement);
 
@@ -66,7 +71,7 @@ export class Session {
       () => undefined,
     );
     resetButton.onclick = () => {
-      if (!confirm('Delete all data that this application has stored in this browser?')) return;
+      if (!confirm(RESET_QUESTION)) return;
       this.#startAnew(true).catch(fail);
     };
   }
@@ -152,11 +157,14 @@ export class Session {
     this.#run = undefined;
     resetButton.disabled = true;
     say('problem');
-    closeSite(!isReset);
+    const closed = closeSite(!isReset);
     showProgress(isReset ? 'Resetting' : 'Restarting');
     try {
       await stack?.killAll();
       if (isReset) await this.#stored.delete();
+      // A page may store a draft while it unloads.
+      await closed;
+      if (isReset) await deleteCreated();
     } finally {
       resetButton.disabled = false;
     }

@@ -1,4 +1,5 @@
 /** The large part of a bundle's page: the progress bar, and then the site in a frame with its address. */
+import { focusSite } from './focus.ts';
 import { SiteFrame } from './frame.ts';
 import { find, showLogs } from './view.ts';
 
@@ -33,7 +34,7 @@ export function showSite(url: string | undefined): void {
   layOut(false, url !== undefined);
   if (url === undefined) return;
   element.inert = false;
-  if (hadFocus) element.contentWindow?.focus();
+  if (hadFocus) focusSite();
   hadFocus = false;
   frame ??= createFrame(url);
   if (frame.isOpen) return void site.dispatchEvent(new Event('siteload'));
@@ -44,9 +45,10 @@ export function showSite(url: string | undefined): void {
 }
 
 /** Removes the site's page. {@link showSite} then loads it again, or else the first page. */
-export function closeSite(keepsPath: boolean): void {
-  frame?.close();
+export async function closeSite(keepsPath: boolean): Promise<void> {
+  const closed = frame?.close();
   if (!keepsPath) history.replaceState(null, '', location.href.replace(/#.*/, ''));
+  await closed;
 }
 
 /** Resolves when the frame next has a page of the site. */
@@ -63,7 +65,10 @@ export function reloadSite(): void {
 
 function createFrame(url: string): SiteFrame {
   const created = new SiteFrame(url, firstPath);
-  created.addEventListener('loadstart', () => (site.ariaBusy = 'true'));
+  created.addEventListener('loadstart', () => {
+    site.ariaBusy = 'true';
+    focusSite();
+  });
   created.addEventListener('load', () => {
     site.ariaBusy = 'false';
     if (element.inert) return;
