@@ -159,7 +159,10 @@ for (const policy of ['plain', 'csp']) {
           const nodes = [
             { name: 'web', program: 'server.wasm', args, file: ['/data/responses=responses'] },
           ];
-          writeFileSync(at('stack.json'), JSON.stringify({ open: `web:${port}`, hostname, nodes }));
+          writeFileSync(
+            at('stack.json'),
+            JSON.stringify({ open: `web:${port}`, hostname, bar: false, nodes }),
+          );
           backtab('bundle', 'stack.json', `www/${path}`);
         }
         const url = `${internet.hostOrigin(scheme)}/${path}`;

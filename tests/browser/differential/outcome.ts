@@ -15,7 +15,7 @@ export interface Outcome {
   readonly strays: readonly Stray[];
 }
 
-export type Aspect = 'requests' | 'headers' | 'shown' | Stray['to'];
+export type Aspect = 'requests' | 'headers' | 'referer' | 'shown' | 'unfinished' | Stray['to'];
 
 /** Keeps the parts of a request that applications act on, without their random values. */
 export function parseRequest(request: string): Received {
@@ -56,10 +56,14 @@ function countedRequests({ received }: Outcome): string[] {
 }
 
 /** The headers of the requests that both servers have received. */
-function headersOf({ received }: Outcome, other: Outcome): string[] {
+function headersOf({ received }: Outcome, other: Outcome, names: RegExp): string[] {
   return received
     .filter(({ line }) => other.received.some((request) => request.line === line))
-    .flatMap(({ path, headers }) => headers.map((line) => `${path.replace(/.*\//, '/')} ${line}`));
+    .flatMap(({ path, headers }) =>
+      headers
+        .filter((line) => names.test(line))
+        .map((line) => `${path.replace(/.*\//, '/')} ${line}`),
+    );
 }
 
 /** Describes each aspect that differs. */
@@ -68,13 +72,16 @@ export function compare(ordinary: Outcome, bundled: Outcome): [Aspect, string][]
     bundled.strays
       .flatMap(({ to, method, url }) => (to === place ? `${method} ${url.pathname}` : []))
       .join('; ');
+  const headers = (names: RegExp): string =>
+    changes(headersOf(ordinary, bundled, names), headersOf(bundled, ordinary, names));
   const aspects: [Aspect, string][] = [
     ['machine', strays('machine')],
     ['host', strays('host')],
     ['requests', changes(countedRequests(ordinary), countedRequests(bundled))],
-    ['headers', changes(headersOf(ordinary, bundled), headersOf(bundled, ordinary))],
+    ['headers', headers(/^(?!referer:)/)],
+    ['referer', headers(/^referer:/)],
     [
-      'shown',
+      bundled.shown === undefined ? 'unfinished' : 'shown',
       ordinary.shown === bundled.shown ? '' : `${bundled.shown} instead of ${ordinary.shown}`,
     ],
   ];

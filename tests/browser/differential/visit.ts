@@ -86,6 +86,7 @@ export class Visit {
         const shown = leaves ? view?.title : view?.shown?.[name];
         if (shown && shown !== 'Probes') this.#shown.set(name, this.#neutral(shown));
       }
+      if (view?.path !== path && !cases.some(({ name }) => this.#shown.has(name))) continue;
       await this.#readRequests();
       if (cases.every(hasEnded)) break;
     }

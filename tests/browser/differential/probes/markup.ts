@@ -74,6 +74,8 @@ export const otherMarkup: Probes = {
   'script-async': loads('<script async crossorigin src="@/a.js"></script>'),
   'svg-script': { html: svg('<script href="@/a.js"></script>') },
   prefetch: { html: '<link rel="prefetch" href="@/a.txt">' },
+  // Chromium without a window loads no icons.
+  icon: { head: '<link rel="icon" href="@/a.png">', only: 'firefox' },
   'link-header': { headers: ['Link: <@/a.css>; rel=preload; as=style'] },
   'shadow-root': {
     html: '<p><template shadowrootmode="closed"><img src="@/a.png"></template></p>',

@@ -123,6 +123,16 @@ export const frames: Probes = {
     },
     violatesPolicy: true,
   },
+  'frame-no-scripts': {
+    html: '<iframe src="~/frame.html"></iframe>',
+    files: {
+      'frame.html': [
+        '200 OK',
+        ...noScripts,
+        '<img srcset="@/a.png"><iframe src="@/a.html"></iframe>',
+      ],
+    },
+  },
   frameset: embedded('frame.html', '<frameset><frame src="@/a.html"></frameset>'),
   'svg-document': embedded(
     'frame.svg',

@@ -26,6 +26,8 @@ const calls = {
   'fetch-location': `return text(location.origin + '~/a.txt')`,
   'fetch-keepalive': `return text('@/a.txt', { ...${post}, keepalive: true })`,
   'fetch-metadata': `return text('~/a.txt?metadata')`,
+  'fetch-other-site': `return fetch('https://other.example/', { mode: 'no-cors' })
+    .then(({ type }) => type, () => 'blocked')`,
   xhr: xhr(true),
   'xhr-sync': xhr(false),
   'xhr-upload': `const [request, body] = [new XMLHttpRequest(), new FormData()];
