@@ -10,6 +10,7 @@ import { streamFromBody, type ByteStream } from '../net/http/web-streams.ts';
 import { ConnectionLimit } from './connection-limit.ts';
 import type { Cookies } from './cookies.ts';
 import { downloadName, saveAs } from './downloads.ts';
+import { forbidsScripts, losesOrigin } from './held-elements.ts';
 import { findHostLinks } from './host-links.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
 import { allowOwnAddress, loopbackGuards } from './policies.ts';
@@ -33,6 +34,7 @@ import {
   urlOf,
   type Site,
 } from './sites.ts';
+import { warn } from './warnings.ts';
 import { CLIENT_PATH } from './web-socket/protocol.ts';
 
 /** What a gateway is made of. */
@@ -363,12 +365,23 @@ export class Gateway {
       headers.delete('content-length');
       // The added script is not well-formed XML, so it would break an XHTML page.
       const adds = scripts && /^\s*text\/html/i.test(headers.get('content-type') ?? '');
+      const policies = headers.get('content-security-policy') ?? '';
+      const say = (what: string): void => warn(place.siteUrl, `The page ${path} ${what}.`);
+      if (losesOrigin(policies))
+        say(
+          "has no origin, so the browser asks the real network for its files. If it needs any, add allow-same-origin to its policy's sandbox",
+        );
+      const onheld = (tag: string): void => {
+        if (!adds || forbidsScripts(policies))
+          say(`cannot show its <${tag}>, which needs an HTML page that may run scripts`);
+      };
       body = changeLinks(
         body,
         {
           link: toLink,
           policy: (policy) => allowOwnAddress(place, policy),
           keptOrigin: scripts && originOf(site),
+          onheld,
         },
         adds ? this.#additionsFor(site, headers, scripts) : undefined,
       );

@@ -4,6 +4,7 @@
  */
 import { Tokenizer } from 'htmlparser2';
 import { binaryString, bytesOf } from '../net/http/byte-strings.ts';
+import { holds, keepsOrigin } from './held-elements.ts';
 import { BROWSER_RELATION, sameOriginTags } from './link-kinds.ts';
 
 /** The attributes with one URL. */
@@ -47,11 +48,14 @@ export interface Changes {
   readonly policy: (policy: string) => string;
   /** The server's own origin. If it is given, the resources there and at root paths keep their addresses. */
   readonly keptOrigin?: string | undefined;
+  /** If it is given, the elements of `held-elements.ts` are held, and it gets each one's tag. */
+  readonly onheld?: (tag: string) => void;
 }
 
 /** An attribute, and the place of its value in the page. */
 interface Attribute {
   readonly name: string;
+  readonly nameStart: number;
   value?: { readonly start: number; readonly end: number };
 }
 
@@ -122,7 +126,7 @@ class LinkChanger {
         },
         onclosetag: passed,
         onattribname: (start, end) =>
-          this.#attributes.push({ name: this.#slice(start, end).toLowerCase() }),
+          this.#attributes.push({ name: this.#slice(start, end).toLowerCase(), nameStart: start }),
         onattribdata: (start, end) => {
           const attribute = this.#attributes.at(-1);
           if (attribute !== undefined)
@@ -195,7 +199,27 @@ class LinkChanger {
     const changes = this.#attributes.map(
       (one) => [one, this.#changeOf(one.name, isModule)] as const,
     );
-    for (const [attribute, change] of changes) if (change) this.#changeAttribute(attribute, change);
+    const [heldName, hold = ''] = this.#hold() ?? [];
+    for (const [attribute, change] of changes) {
+      if (attribute.name === heldName) {
+        this.#pass(attribute.nameStart);
+        this.#changed += hold;
+        this.#changes.onheld?.(tag);
+      }
+      if (change) this.#changeAttribute(attribute, change);
+    }
+  }
+
+  /** How the current tag is held, if it is. */
+  #hold(): readonly [string, string] | undefined {
+    const hold = this.#changes.onheld && holds.get(this.#tag);
+    if (hold === undefined) return undefined;
+    const has = (wanted: string): boolean => this.#attributes.some(({ name }) => name === wanted);
+    const isOpaque = has('sandbox') && !keepsOrigin(this.#valueOf('sandbox'));
+    if (this.#tag === 'iframe' && (!isOpaque || has('srcdoc'))) return undefined;
+    const url = withPunctuation(this.#valueOf(hold[0]));
+    const isRelative = !this.#hasOtherBase && !/^([a-z][\w+.-]*:|\/\/|#|$)/.test(url);
+    return isRelative || this.#changeLink(url) !== url ? hold : undefined;
   }
 
   /** How an attribute of the current tag is changed, if it is. */

@@ -1,6 +1,5 @@
 /** What a browser does not let a site do. The service worker and the site's pages say so in its home page's log. */
 
-// oxlint-disable-next-line eslint-js/no-restricted-syntax -- a site's pages have no Host
 const channelOf = (siteUrl: string): BroadcastChannel => new BroadcastChannel(`backtab ${siteUrl}`);
 
 /** Puts a sentence with a cause and a remedy on the console, and sends it to the site's home page. */

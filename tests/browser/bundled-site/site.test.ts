@@ -626,3 +626,15 @@ suite("a bundle's page", () => {
     );
   });
 });
+
+test('a bundle recovers when another page has removed its service worker', async () => {
+  const tab = await open(demo);
+  await tab.shows('GET /');
+  await tab.page.evaluate(async () => {
+    for (const each of await navigator.serviceWorker.getRegistrations()) await each.unregister();
+  });
+  await tab.click('<a href="/two">a</a>');
+  await tab.shows('GET /two');
+  const log = `document.querySelector('#nodes').textContent`;
+  await becomes(() => tab.page.evaluate(`${log}.includes('has removed the service worker')`), true);
+});

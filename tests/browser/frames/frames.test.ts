@@ -41,6 +41,10 @@ const responses = {
   '/objects':
     html(`<object data=/a.svg></object><embed src=/a.svg><object data=/active.svg></object><script>
     onload = () => (atLoad = [...document.querySelectorAll('object, embed')].map((it) => !!it.getSVGDocument()?.querySelector('rect')).join())</script>`),
+  '/inbox': html(
+    '<iframe sandbox=allow-scripts src=mail></iframe><script>onmessage = ({ data }) => (early = data)</script>',
+  ),
+  '/no-scripts': html('<embed src=/a.svg>', policy("script-src 'none'")),
   '/mail': canned('text/html; charset=iso-8859-1', MAIL),
   '/mail-without-images': canned('text/html; charset=iso-8859-1', MAIL, policy('img-src data:')),
   '/mail-without-scripts': html(MAIL, policy("script-src 'none'")),
@@ -149,6 +153,31 @@ for (const [action, request] of [
     await sees(requestIn('inner'), request);
   });
 }
+
+test('a pop-up that gets its location later ends on the node', async () => {
+  await visit();
+  await run(`inner = open(); inner.location = '/later'`);
+  await sees(requestIn('inner'), 'GET /later');
+  await run('inner.close()');
+});
+
+test("a sandboxed frame in the server's HTML shows its page", async () => {
+  await showFrame(page, `${url}inbox`);
+  await sees('early', 'null,50,3,1,ä');
+});
+
+test("a page that cannot run backtab's script is reported", async () => {
+  await visit('', '<iframe src=/no-scripts></iframe><iframe src=/mail-in-sandbox></iframe>');
+  await logs('/no-scripts cannot show its <embed>');
+  await logs('/mail-in-sandbox has no origin');
+});
+
+test('a synchronous request reaches the node, or is reported', async () => {
+  await visit();
+  await run(`(request = new XMLHttpRequest()).open('GET', '/now', false); request.send()`);
+  await sees('request.status', pages.browser === 'firefox' ? 200 : 404);
+  if (pages.browser !== 'firefox') await logs('synchronous XMLHttpRequest for /now');
+});
 
 test('document.open opens a window of the node', async () => {
   await visit('', `<iframe name=f></iframe><button onclick="open('/help', 'f', '')"></button>`);

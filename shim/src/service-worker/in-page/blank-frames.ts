@@ -10,6 +10,10 @@ import { watchEmbedded, type Realm, type Watcher } from './embedded.ts';
 import { intercept, translated } from './intercept.ts';
 import { move } from './links.ts';
 import { allows, policiesOf } from './policies.ts';
+import { isOpaque } from './sandboxed-frames.ts';
+
+/** How often a pop-up without a URL is checked for a page, in milliseconds. No event announces one. */
+const POP_UP_POLL_MS = 200;
 
 /** Whether the URL of a frame or a pop-up, as it is written, loads no page. */
 export function isBlank(url: unknown): boolean {
@@ -74,27 +78,48 @@ export function serveBlankFrames(
       inner.location.replace(pageOf(srcdoc, frame.baseURI));
     } else if (srcdoc !== null || isBlank(frame.getAttribute('src'))) serve(inner);
     else if (page.URL === 'about:blank' && !Object.hasOwn(page, 'open')) {
-      // A script can also write into a frame whose page has not arrived. A later change of `src` would undo that.
-      for (const each of watchers) each.look(frame, []);
+      // A script can also write into a frame whose page has not arrived.
       for (const name of ['open', 'write'] as const) intercept(page, name, () => serve(inner));
     }
   };
 
-  /** The URL that each frame has last been sent to after the host's 404. The node may redirect to the host. */
-  const recovered = new WeakMap<Window, string>();
-  /** No hook sees an assignment to the `location` of a window without a URL. */
-  const recover = (inner: Window): void => {
-    const page = documentOf(inner);
-    if (page === undefined || navigationOf(page)?.responseStatus !== 404) return;
-    if (inner.navigator.serviceWorker.controller !== null) return;
-    const url = onNode(page.URL);
-    if (recovered.get(inner) !== url) inner.location.replace(url);
-    else
+  /** The page of the web host that each window has last shown, until the next. The node may redirect to it. */
+  const lost = new WeakMap<Window, string>();
+  /**
+   * No hook sees an assignment to the `location` of a window without a URL, so this looks at the result.
+   *
+   * @returns whether the node's page now replaces an error page of the web host
+   */
+  const recover = (inner: Window, wasBlank: boolean): boolean => {
+    const [page, last] = [documentOf(inner), lost.get(inner)];
+    lost.delete(inner);
+    if (page === undefined && wasBlank)
       warn(
         place.siteUrl,
-        `A frame shows the web host's 404 for ${page.URL}: the browser has not asked the application.`,
+        "A frame or pop-up without a URL has gone to another origin. If a script has assigned the application's absolute address to its location, assign a path instead.",
       );
-    recovered.set(inner, url);
+    if (page === undefined || (navigationOf(page)?.responseStatus ?? 0) < 400) return false;
+    if (
+      inner.navigator.serviceWorker.controller?.scriptURL ===
+      navigator.serviceWorker.controller?.scriptURL
+    )
+      return false;
+    if (last === page.URL) {
+      warn(place.siteUrl, `A frame or pop-up shows the web host's error page for ${last}.`);
+      return false;
+    }
+    lost.set(inner, page.URL);
+    inner.location.replace(onNode(page.URL));
+    return true;
+  };
+  const followPopUp = (opened: Window): void => {
+    const first = documentOf(opened);
+    const timer = setInterval(() => {
+      const page = documentOf(opened);
+      if (!opened.closed && (page === first || page?.readyState === 'loading')) return;
+      clearInterval(timer);
+      if (!opened.closed) recover(opened, true);
+    }, POP_UP_POLL_MS);
   };
 
   const watch = (realm: Realm): void => {
@@ -119,17 +144,20 @@ export function serveBlankFrames(
       intercept(property, 'get', (_args, frame) => look(frame as HTMLIFrameElement));
       Object.defineProperty(prototype, name, property);
     }
-    const loaded = (frame: HTMLElement): void => {
+    const loaded = (frame: HTMLElement, event: Event): void => {
       look(frame);
       const inner = windowOf(frame);
-      if (inner !== null) recover(inner);
+      const wasBlank = isBlank(frame.getAttribute('src')) && !isOpaque(frame);
+      if (inner !== null && recover(inner, wasBlank)) event.stopImmediatePropagation();
     };
     watchEmbedded(realm, [...watchers, { look, loaded }]);
 
     const open = realm.open.bind(realm);
     realm.open = (url, ...rest) => {
       const opened = open(translated(url, onNode), ...rest);
-      if (isBlank(url)) serve(opened);
+      if (opened === null || !isBlank(url)) return opened;
+      serve(opened);
+      followPopUp(opened);
       return opened;
     };
     forwardOpen(realm);

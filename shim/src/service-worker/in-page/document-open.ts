@@ -22,7 +22,7 @@ export function keepListeners(): () => void {
   // oxlint-disable-next-line typescript/unbound-method -- it is called with a receiver
   const listen = prototype.addEventListener;
   const added: unknown[][] = [];
-  intercept(prototype, 'addEventListener', (args, target?: EventTarget) => {
+  intercept<EventTarget>(prototype, 'addEventListener', (args, target?: EventTarget) => {
     // Another hook may have kept this one.
     if (prototype.addEventListener !== listen && (target ?? window) === window) added.push(args);
   });

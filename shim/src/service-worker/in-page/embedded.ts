@@ -8,7 +8,7 @@ export interface Watcher {
   /** Called after any change of its tree. @param assigned - its attributes that have been set since the last call */
   look(element: HTMLElement, assigned: readonly unknown[]): void;
   /** Called before the element's own listeners for `load`. */
-  loaded?(element: HTMLElement): void;
+  loaded?(element: HTMLElement, event: Event): void;
 }
 
 const SELECTOR = 'iframe, frame, object, embed';
@@ -27,7 +27,7 @@ export function watchEmbedded(realm: Realm, watchers: readonly Watcher[]): void 
     const element = event.target as HTMLElement;
     if (!event.isTrusted || !SELECTOR.split(', ').includes(element.localName)) return;
     if (waiting.has(element)) event.stopImmediatePropagation();
-    else if (event.type === 'load') for (const each of watchers) each.loaded?.(element);
+    else if (event.type === 'load') for (const each of watchers) each.loaded?.(element, event);
   };
   const watch = (root: Document | ShadowRoot): void => {
     const scan = (records: MutationRecord[]): void => {
@@ -44,6 +44,7 @@ export function watchEmbedded(realm: Realm, watchers: readonly Watcher[]): void 
     scan([]);
   };
   watch(realm.document);
+  // oxlint-disable-next-line typescript/unbound-method -- the proxy passes the receiver on
   realm.Element.prototype.attachShadow = new Proxy(realm.Element.prototype.attachShadow, {
     apply(attach, host: Element, [init]: [ShadowRootInit]): ShadowRoot {
       const root = attach.call(host, init);

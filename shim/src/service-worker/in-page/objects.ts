@@ -2,6 +2,7 @@
  * Browsers never ask a service worker for the file of an `<object>` or an `<embed>`. A file that needs nothing else
  * is shown as a copy. For any other, a frame stands in for the element, so the file keeps its URL and its policy.
  */
+import { HELD_PREFIX } from '../held-elements.ts';
 import { belowRoot, type Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { MISSING, nodeUrlOf, pathOf } from './copies.ts';
@@ -25,6 +26,9 @@ export function objects(place: Place, header: string): Watcher {
   const look = (element: HTMLElement): void => {
     const name = { object: 'data', embed: 'src' }[element.localName];
     if (name === undefined) return;
+    const held = element.getAttribute(HELD_PREFIX + name);
+    element.removeAttribute(HELD_PREFIX + name);
+    if (held !== null && !element.hasAttribute(name)) element.setAttribute(name, held);
     const value = element.attributes.getNamedItem(name)?.value ?? null;
     const last = states.get(element);
     if (last?.value === value) return;
@@ -39,12 +43,20 @@ export function objects(place: Place, header: string): Watcher {
     const refuse = (why: string): void =>
       warn(place.siteUrl, `<${element.localName}> cannot show ${pathOf(place, url)}: ${why}.`);
     // An editor would save the changes.
-    if (element.parentElement?.isContentEditable) return refuse('it is in editable content');
-    keepReadable(element, name, belowRoot(place, url));
+    if (element.parentElement?.isContentEditable) {
+      refuse('it is in editable content');
+      return;
+    }
     element.removeAttribute(name);
     reinsert(element);
+    keepReadable(element, name, value, belowRoot(place, url));
     state.value = null;
-    const answer = ask(url).catch(() => refuse('the page could not fetch it'));
+    // Without fallback content, nothing depends on a page's status, so only its frame asks for it.
+    const isPage = element.getAttribute('type') === 'text/html' || /^[^?#]*\.html?\b/.test(url);
+    const answer =
+      isPage && !element.hasChildNodes()
+        ? Promise.resolve({ blob: new Blob(), needsUrl: true })
+        : ask(url).catch(() => refuse('the page could not fetch it'));
     void showLater(element, answer, (file) => {
       let copy = MISSING;
       if (file?.blob.type.startsWith('application/pdf')) {
@@ -83,10 +95,10 @@ async function ask(url: string): Promise<Answer | undefined> {
   return { blob, needsUrl };
 }
 
-/** Lets scripts go on reading an attribute's present value. */
-function keepReadable(element: Element, name: string, url: string): void {
+/** Lets scripts go on reading an attribute's former value. */
+function keepReadable(element: Element, name: string, written: string | null, url: string): void {
   const read = element.getAttribute.bind(element);
-  const written = read(name);
+
   element.getAttribute = (wanted) => (wanted === name ? written : read(wanted));
   const set = (value: string): void => element.setAttribute(name, value);
   Object.defineProperty(element, name, { configurable: true, get: () => url, set });

@@ -39,6 +39,13 @@ export function directiveOf(policy: string, name: string): string[] | undefined 
   return all.find(([first]) => first === name)?.slice(1);
 }
 
+/** The sources that a policy allows, if it restricts such requests. */
+export function sourcesOf(policy: string, kind: RequestKind): string[] | undefined {
+  return [...directives[kind], 'default-src']
+    .map((name) => directiveOf(policy, name))
+    .find(Boolean);
+}
+
 /** Whether each policy allows a source. */
 export function allows(
   policies: readonly string[],
@@ -46,11 +53,9 @@ export function allows(
   source: "'self'" | "'unsafe-inline'" | 'blob:' | 'data:',
 ): boolean {
   const spellings = source === "'self'" ? [source, '*', 'http:', location.protocol] : [source];
-  return policies.every((policy) => {
-    const names = [...directives[kind], 'default-src'];
-    const sources = names.map((name) => directiveOf(policy, name)).find(Boolean);
-    return sources?.some((each) => spellings.includes(each)) ?? true;
-  });
+  return policies.every(
+    (policy) => sourcesOf(policy, kind)?.some((each) => spellings.includes(each)) ?? true,
+  );
 }
 
 /** An element that adds a policy to the document in whose head it is put. */

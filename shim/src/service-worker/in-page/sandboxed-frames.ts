@@ -2,6 +2,7 @@
  * A frame whose `sandbox` lacks `allow-same-origin` has no origin, and so no service worker. It gets a copy of its
  * page as `srcdoc`, which stays in that sandbox.
  */
+import { HELD_PAGE, keepsOrigin } from '../held-elements.ts';
 import type { Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { nodeUrlOf, pathOf } from './copies.ts';
@@ -21,7 +22,7 @@ interface State {
 /** Whether a frame's pages get no origin. */
 export function isOpaque(frame: Element): boolean {
   const tokens = frame.localName === 'iframe' ? frame.getAttribute('sandbox') : null;
-  return tokens !== null && !/(^|\s)allow-same-origin(\s|$)/i.test(tokens);
+  return tokens !== null && !keepsOrigin(tokens);
 }
 
 /** Shows the node's pages in such frames. @param header - the page's Content-Security-Policy */
@@ -38,15 +39,20 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
       state.srcdoc = frame.getAttribute('srcdoc');
     };
     const [url, inherited] = [urlOf(frame), policiesOf(header)];
-    const written = state.srcdoc;
+    if (state.srcdoc === HELD_PAGE) state.changed.set('srcdoc', [null, HELD_PAGE]);
+    const written = state.srcdoc === HELD_PAGE ? null : state.srcdoc;
     let page: SealedPage | undefined;
     if (written !== null) page = SealedPage.ofText(place, written, frame.baseURI);
     else if (url && allows(inherited, 'frame', "'self'")) page = new SealedPage(place, url);
-    if (page === undefined) return;
     // An editor would save the copy.
-    if (frame.isContentEditable) throw new Error('it is in editable content');
-    // This cancels the request to the real network.
-    set('srcdoc', '');
+    if (page === undefined || frame.isContentEditable) {
+      if (state.changed.delete('srcdoc')) frame.removeAttribute('srcdoc');
+      state.srcdoc = written;
+      if (page === undefined) return;
+      throw new Error('it is in editable content');
+    }
+    // This cancels a request to the real network.
+    set('srcdoc', HELD_PAGE);
     const tokens = (): string[] => frame.getAttribute('sandbox')?.toLowerCase().match(/\S+/g) ?? [];
     await showLater(frame, page.seal(inherited, tokens().includes('allow-scripts')), (html) => {
       // In a `<meta>` element, this directive has no effect.
@@ -72,9 +78,10 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
       stopWaiting(frame);
       for (const [name, [original, own]] of [...(last?.changed ?? [])].reverse()) {
         if (frame.getAttribute(name) !== own) continue;
-        if (original === null) frame.removeAttribute(name);
-        else frame.setAttribute(name, original);
+        frame.setAttribute(name, original ?? HELD_PAGE);
       }
+      if (!isOpaque(frame) && frame.getAttribute('srcdoc') === HELD_PAGE)
+        frame.removeAttribute('srcdoc');
       const state = { changed: new Map(), srcdoc: frame.getAttribute('srcdoc') };
       states.set(frame, state);
       if (!isOpaque(frame)) return;

@@ -72,15 +72,15 @@ export class SealedPage {
     const copies = new Copies(place, dataUrlOf, async (url, kind) => {
       if (!allows(own, kind, "'self'") || (kind === 'script' && !runsScripts)) return undefined;
       if (kind === 'frame' || !url.startsWith(place.siteUrl))
-        return this.#refuse(url, 'it gets only images, styles, scripts and media of its own site');
+        throw this.#refuse(url, 'it gets only images, styles, scripts and media of its own site');
       if (!allows(all, kind, 'data:') && !(kind === 'style' && inlinesSheets))
-        return this.#refuse(url, `add data: to the Content-Security-Policy's ${kind}-src`);
-      const response = await fetch(url, { credentials: 'omit' });
+        throw this.#refuse(url, `add data: to the Content-Security-Policy's ${kind}-src`);
+      const response = await fetch(url, { credentials: 'omit', referrer: '' });
       const blob = await response.blob();
       const isPublic =
         PUBLIC_TYPE.test(blob.type) || /^(wOF|OTTO|\0.\0\0)/.test(await blob.slice(0, 4).text());
       if (response.ok && isPublic) return blob;
-      return this.#refuse(url, `without cookies, the answer is ${response.status} ${blob.type}`);
+      throw this.#refuse(url, `without cookies, the answer is ${response.status} ${blob.type}`);
     });
 
     const work: Promise<unknown>[] = [];
@@ -129,12 +129,14 @@ export class SealedPage {
     return `<!doctype html>${String(outerHtml?.get?.call(page.documentElement))}`;
   }
 
-  #refuse(url: string, why: string): undefined {
+  /** Says why the page does not get a file. */
+  #refuse(url: string, why: string): Error {
     const name = pathOf(this.#place, url);
     warn(
       this.#place.siteUrl,
       `A frame whose sandbox lacks allow-same-origin cannot load ${name}: ${why}.`,
     );
+    return new Error(why);
   }
 
   /** The response as HTML. */

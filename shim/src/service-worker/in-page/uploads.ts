@@ -3,12 +3,13 @@
  * the whole body immediately, so this reports it as sent.
  */
 import type { Place } from '../root-paths.ts';
-import { nodeUrlOf } from './copies.ts';
+import { warn } from '../warnings.ts';
+import { nodeUrlOf, pathOf } from './copies.ts';
 import { intercept } from './intercept.ts';
 
 const types = ['loadstart', 'progress', 'load', 'abort', 'error', 'timeout', 'loadend'];
 
-/** Fires the events of `XMLHttpRequest.upload` for requests to nodes. */
+/** Fires the events of `XMLHttpRequest.upload` for requests to nodes, and warns of those that reach none. */
 export function reportUploads(place: Place): void {
   const uploads = new WeakMap<XMLHttpRequest, Upload>();
   const { prototype } = XMLHttpRequest;
@@ -28,6 +29,11 @@ export function reportUploads(place: Place): void {
   intercept(prototype, 'open', (args, request) => {
     const url = nodeUrlOf(place, URL.parse(String(args[1]), document.baseURI)?.href);
     uploadOf(request).reset(url !== undefined);
+    if (url !== undefined && args.length > 2 && !args[2] && !('mozInnerScreenX' in window))
+      warn(
+        place.siteUrl,
+        `This browser sends the synchronous XMLHttpRequest for ${pathOf(place, url.replace(/[?#].*/, ''))} to the web host. Make it asynchronous.`,
+      );
   });
 }
 
