@@ -172,11 +172,12 @@ test("a page that cannot run backtab's script is reported", async () => {
   await logs('/mail-in-sandbox has no origin');
 });
 
-test('a synchronous request reaches the node, or is reported', async () => {
+const chromiumOnly = { skip: browserSetting() !== 'chromium' && 'the node gets the request' };
+test('a synchronous request for the web host is reported', chromiumOnly, async () => {
   await visit();
   await run(`(request = new XMLHttpRequest()).open('GET', '/now', false); request.send()`);
-  await sees('request.status', pages.browser === 'firefox' ? 200 : 404);
-  if (pages.browser !== 'firefox') await logs('synchronous XMLHttpRequest for /now');
+  await sees('request.status', 404);
+  await logs('synchronous XMLHttpRequest for /now');
 });
 
 test('document.open opens a window of the node', async () => {

@@ -25,6 +25,11 @@ export function isOpaque(frame: Element): boolean {
   return tokens !== null && !keepsOrigin(tokens);
 }
 
+/** Whether a `srcdoc` only stands for the frame's `src`. A clone of the frame has it too. */
+function isCopy(srcdoc: string | null): boolean {
+  return srcdoc?.startsWith(HELD_PAGE) ?? false;
+}
+
 /** Shows the node's pages in such frames. @param header - the page's Content-Security-Policy */
 export function sandboxedFrames(place: Place, header: string): Watcher {
   const states = new WeakMap<Element, State>();
@@ -39,8 +44,8 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
       state.srcdoc = frame.getAttribute('srcdoc');
     };
     const [url, inherited] = [urlOf(frame), policiesOf(header)];
-    if (state.srcdoc === HELD_PAGE) state.changed.set('srcdoc', [null, HELD_PAGE]);
-    const written = state.srcdoc === HELD_PAGE ? null : state.srcdoc;
+    const written = isCopy(state.srcdoc) ? null : state.srcdoc;
+    if (written !== state.srcdoc) state.changed.set('srcdoc', [null, HELD_PAGE]);
     let page: SealedPage | undefined;
     if (written !== null) page = SealedPage.ofText(place, written, frame.baseURI);
     else if (url && allows(inherited, 'frame', "'self'")) page = new SealedPage(place, url);
@@ -60,7 +65,7 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
         page.policies.every((policy) => directiveOf(policy, 'sandbox')?.includes(token) ?? true),
       );
       if (kept.length < tokens().length) set('sandbox', kept.join(' '));
-      if (isOpaque(frame)) set('srcdoc', html);
+      if (isOpaque(frame)) set('srcdoc', written === null ? HELD_PAGE + html : html);
     });
   };
 
@@ -80,8 +85,7 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
         if (frame.getAttribute(name) !== own) continue;
         frame.setAttribute(name, original ?? HELD_PAGE);
       }
-      if (!isOpaque(frame) && frame.getAttribute('srcdoc') === HELD_PAGE)
-        frame.removeAttribute('srcdoc');
+      if (!isOpaque(frame) && isCopy(frame.getAttribute('srcdoc'))) frame.removeAttribute('srcdoc');
       const state = { changed: new Map(), srcdoc: frame.getAttribute('srcdoc') };
       states.set(frame, state);
       if (!isOpaque(frame)) return;
