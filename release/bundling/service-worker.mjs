@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { bundle, root } from './bundle.ts';
 
-const BUILT_INS = 'Blob,Event,Map,Promise,Set,URL';
+const BUILT_INS = 'Blob,Element,Event,Map,Node,Promise,Set,URL';
 
 /**
  * Bundles the service worker that gives nodes URLs, into one classic script.
@@ -30,7 +30,7 @@ export async function buildServiceWorker(directory) {
     define: {
       PAGE_SCRIPT: JSON.stringify(outputFiles?.[0]?.text),
       WORKER_SCRIPT: JSON.stringify(
-        `(PLACE=>{const{URL}=globalThis;${inWorker.outputFiles?.[0]?.text.trim()}})`,
+        `(PLACE=>{const{URL,XMLHttpRequest,location,navigator}=globalThis;${inWorker.outputFiles?.[0]?.text.trim()}})`,
       ),
     },
     // Pages get the source of this function for their WebSockets, so the file has the network stack only once.

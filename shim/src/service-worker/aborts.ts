@@ -1,10 +1,20 @@
 /**
- * Browsers do not tell a service worker that a request was aborted. So a page marks the URL of each request that
- * it can abort with a unique fragment, and sends that as a message when it does.
+ * Browsers do not tell a service worker that a request was aborted. So a script marks the URL of each request that
+ * it can abort with a unique fragment, and broadcasts that when it does.
  */
 
 /** The start of the fragment; a random ID follows. */
 export const REQUEST_MARK = '#backtab-request-';
+
+/** The channel for the marks. In Chromium, a worker has no other way to the service worker. */
+export const ABORTS_CHANNEL = 'backtab/1/aborts';
+
+/** Tells the service worker that the request with this mark was aborted. */
+export function reportAbort(mark: string): void {
+  const channel = new BroadcastChannel(ABORTS_CHANNEL);
+  channel.postMessage(mark);
+  channel.close();
+}
 
 /** How many marks are remembered. An older request can no longer be aborted. */
 const MAX_MARKS = 1024;
@@ -13,7 +23,7 @@ const MAX_MARKS = 1024;
 export class Aborts {
   readonly #controllers = new Map<string, AbortController>();
 
-  /** The controller of a request, which is aborted when the page says so. */
+  /** The controller of a request, by its URL or its mark. */
   controllerOf(url: string): AbortController {
     if (!url.includes(REQUEST_MARK)) return new AbortController();
     const mark = url.slice(url.indexOf(REQUEST_MARK));
@@ -21,11 +31,5 @@ export class Aborts {
     const [oldest = mark] = this.#controllers.set(mark, controller).keys();
     if (this.#controllers.size > MAX_MARKS) this.#controllers.delete(oldest);
     return controller;
-  }
-
-  /** Takes any message of a page. */
-  receive(message: unknown): void {
-    if (typeof message === 'string' && message.startsWith(REQUEST_MARK))
-      this.controllerOf(message).abort();
   }
 }

@@ -13,7 +13,7 @@ import { downloadName, saveAs } from './downloads.ts';
 import { forbidsScripts, losesOrigin } from './held-elements.ts';
 import { findHostLinks } from './host-links.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
-import { allowOwnAddress, loopbackGuards } from './policies.ts';
+import { allowOwnAddress, LOOPBACK_GUARD } from './policies.ts';
 import { referrerOf } from './referrers.ts';
 import { allowNonce, headersOf, safePolicies } from './response-headers.ts';
 import { BLOB_PATH, ownHosts } from './root-paths.ts';
@@ -72,6 +72,10 @@ export class GatewayError extends Error {
 /** What pages may do, scripts aside; nobody's page leads the tab away from around it. */
 const SANDBOX =
   'sandbox allow-same-origin allow-forms allow-modals allow-downloads allow-popups allow-popups-to-escape-sandbox';
+
+/** An import map stays in force when its element is gone. */
+const REMOVE_MAP =
+  'document.currentScript.previousSibling.remove();document.currentScript.remove()';
 
 const policyHeaders = ['content-security-policy', 'content-security-policy-report-only'];
 
@@ -202,8 +206,7 @@ export class Gateway {
       const isGuarded = mayRun && isLoopback(site.hostname ?? '') && (await isBundled(site));
       signal.throwIfAborted();
       const answer = this.#responseOf(site, path, request, response, stream, scripts, context);
-      const guard = loopbackGuards[request.mode === 'navigate' ? 'page' : 'worker'];
-      if (isGuarded) answer.headers.append('content-security-policy', guard);
+      if (isGuarded) answer.headers.append('content-security-policy', LOOPBACK_GUARD);
       return answer;
     } catch (error) {
       // Nobody will read the response, and its connection would count as busy for ever.
@@ -354,8 +357,8 @@ export class Gateway {
       headers.delete('content-encoding');
       headers.delete('content-length');
     }
-    // During development, the web host can have the server's own address.
     const isHtml = /html/i.test(headers.get('content-type') ?? '');
+    // During development, the web host can have the server's own address.
     if (body !== null && isHtml && !ownHosts(place.siteUrl).includes(new URL(scope).host)) {
       body = findHostLinks(body, scope, async (urls) => {
         if (await isBundled(site)) await onhostlinks?.(urls);
@@ -437,7 +440,7 @@ export class Gateway {
       (own === '' ? '' : ` data-policies="${encodeURIComponent(own)}"`);
     return {
       script: `<script nonce="${nonce}" data-site="${urlOf(scope, site)}" data-scope="${scope}"${data}>${pageScript}</script>`,
-      importMap: `<script nonce="${nonce}" type="importmap">${JSON.stringify({ imports })}</script>`,
+      importMap: `<script nonce="${nonce}" type="importmap">${JSON.stringify({ imports })}</script><script nonce="${nonce}">${REMOVE_MAP}</script>`,
     };
   }
 }

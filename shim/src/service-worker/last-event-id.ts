@@ -10,7 +10,6 @@ export const SOURCE_MARK = '#backtab-event-source-';
 export interface Client {
   readonly id: string;
   readonly url: string;
-  readonly type?: string;
   postMessage(message: unknown, transfer: Transferable[]): void;
 }
 

@@ -2,6 +2,7 @@
  * Mixed content and a Content-Security-Policy block a request before a service worker sees it. These changes
  * let the requests for a server's own address get that far.
  */
+import { isFirefox } from './link-kinds.ts';
 import { inOrigin, ownHosts, type Place } from './root-paths.ts';
 
 /** The directives for requests that the service worker receives. */
@@ -12,12 +13,11 @@ const ELSEWHERE = "'self' https: blob: data: http://*.localhost:* http://*.test:
 
 /**
  * The loads that pass the service worker by, and that the page's script cannot always redirect in time, may not
- * use `http:` or `ws:`. A policy cannot forbid a single host, but below HTTPS all others are blocked anyway.
+ * use `http:`. A policy cannot forbid a single host, but below HTTPS the others are blocked anyway.
  */
-export const loopbackGuards = {
-  page: `frame-src ${ELSEWHERE} mailto: tel:; object-src ${ELSEWHERE}`,
-  worker: 'connect-src http: https: wss: blob: data:',
-};
+export const LOOPBACK_GUARD =
+  `frame-src ${ELSEWHERE} mailto: tel:; object-src ${ELSEWHERE}` +
+  (isFirefox ? `; media-src ${ELSEWHERE}` : '');
 
 /** Makes policies that allow the server, as `'self'` or by its address, allow its other spellings too. */
 export function allowOwnAddress(place: Place, policies: string): string {

@@ -64,7 +64,7 @@ test('the page around a site is not taken for one of its pages', () => {
 
 test('an abort may overtake its request', () => {
   const aborts = new Aborts();
-  aborts.receive(`${REQUEST_MARK}1`);
+  aborts.controllerOf(`${REQUEST_MARK}1`).abort();
   assert.ok(aborts.controllerOf(`${siteUrl}${REQUEST_MARK}1`).signal.aborted);
   assert.ok(!aborts.controllerOf(`${siteUrl}${REQUEST_MARK}2`).signal.aborted);
 });

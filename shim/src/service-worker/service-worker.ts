@@ -5,7 +5,7 @@
  */
 import { RealHost } from '../host/real-host.ts';
 import { readDirectory } from '../net/directory/directory.ts';
-import { Aborts } from './aborts.ts';
+import { Aborts, ABORTS_CHANNEL } from './aborts.ts';
 import { Clients } from './clients.ts';
 import { cachedCookies, Cookies } from './cookies.ts';
 import { errorResponse, explain } from './error-page.ts';
@@ -126,6 +126,8 @@ const copies = new CookieCopies(pages);
 const routes = new Routes(scope, pages());
 
 const aborts = new Aborts();
+new BroadcastChannel(ABORTS_CHANNEL).onmessage = ({ data }) =>
+  aborts.controllerOf(String(data)).abort();
 
 /** The web host's URLs that servers have written. */
 const hostLinks = new Set<string>();
@@ -160,8 +162,8 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
       streaming: () => extend(event, deadline),
       signal: controller.signal,
       clientUrl: client?.url,
-      // Only the scripts of pages report what they abort.
-      mayBeAbandoned: client?.type !== 'window' || !isScript,
+      // Only `fetch` and `XMLHttpRequest` report an abort.
+      mayBeAbandoned: !isScript || request.headers.get('accept') === 'text/event-stream',
       onhostlinks,
       lastEventId: client && (await askLastEventId(client, request)),
       oncookies: (update: CookieUpdate) => copies.announce(update, isScript ? clientId : ''),
@@ -244,7 +246,6 @@ worker.addEventListener('install', (event) => event.waitUntil(worker.skipWaiting
 worker.addEventListener('activate', (event) => event.waitUntil(worker.clients.claim()));
 worker.addEventListener('message', (event) => {
   copies.receive(event.source?.id ?? '', event.data);
-  aborts.receive(event.data);
   if (typeof event.data === 'string' && event.data.startsWith(GREETING))
     tellHostLinks(event.source);
   event.waitUntil(answerHandshake({ scope, gateway, copies }, event));

@@ -38,7 +38,7 @@ export function restoreMarkup({ siteUrl }: Place): void {
     // The gateway leaves these alone, so such a server writes node URLs itself.
     const sheets = `link[rel=stylesheet]:is([href^="${siteUrl}"], [href^="${pathname}"])`;
     if (document.querySelector(sheets) !== null) return html;
-    return html.replace(/<(?:a|area|base|button|form|i?frame|input|link|script) [^>]*>/g, (tag) =>
+    return html.replace(/<[a-z]+ [^>]*>/g, (tag) =>
       tag.replace(/(?<= (?:href|src|(?:form)?action)=")[^"]*/g, (url) => {
         if (url.startsWith(pathname)) return url.slice(pathname.length - 1);
         return url.startsWith(siteUrl) ? own + url.slice(siteUrl.length) : url;

@@ -4,12 +4,12 @@
  */
 import { BROWSER_RELATION, sameOriginTags } from '../link-kinds.ts';
 import { inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
-import { intercept, translated } from './intercept.ts';
+import { intercept, interceptSetter, translated } from './intercept.ts';
 
 const tags = ['frame', 'iframe', 'link', ...sameOriginTags];
 const attributes = ['data', 'href', 'src', 'xlink:href'];
 
-const ANY_TAG = new RegExp(`<(${tags.join('|')})\\s`, 'i');
+const anyTag = new RegExp(`<(${tags.join('|')})\\s`, 'i');
 
 /** A comment, an element that contains text, or a start tag with its name in the second group. */
 const TOKEN =
@@ -25,6 +25,19 @@ export function moveBeforeInsertion(place: Place): void {
     const result = translated(url, (one) => spelling(place, one));
     return result !== url && /^\/(?!\/)/.test(url) ? result.slice(location.origin.length) : result;
   };
+
+  // Media load outside the document too.
+  const moveSource = (args: unknown[], tag: string): void => {
+    if (args.length > 0 && tags.includes(tag))
+      args.push(translated(args.pop(), (url) => inOrigin(place, url)));
+  };
+  intercept(window, 'Audio', (args) => moveSource(args, 'audio'));
+  for (const { prototype } of [HTMLMediaElement, HTMLSourceElement, HTMLTrackElement]) {
+    interceptSetter(prototype, 'src', (args, { localName }) => moveSource(args, localName));
+    intercept(prototype, 'setAttribute', (args, { localName }) => {
+      if (args[0] === 'src') moveSource(args, localName);
+    });
+  }
 
   const moveInNodes = (args: unknown[], receiver: object): void => {
     if (receiver instanceof Node && !receiver.isConnected) return;
@@ -70,20 +83,14 @@ export function moveBeforeInsertion(place: Place): void {
       receiver instanceof Node && receiver.getRootNode({ composed: true }) === document;
     if (!isLive || /^(script|style|template|textarea|title|xmp)$/i.test(receiver.nodeName)) return;
     for (const [index, html] of args.entries())
-      if (typeof html === 'string' && ANY_TAG.test(html))
+      if (typeof html === 'string' && anyTag.test(html))
         args[index] = html.replace(TOKEN, moveInTag);
   };
-  for (const [{ prototype }, name] of [
-    [Element, 'innerHTML'],
-    [Element, 'outerHTML'],
-    [ShadowRoot, 'innerHTML'],
-  ] as const) {
-    const property = Object.getOwnPropertyDescriptor(prototype, name) ?? {};
-    intercept(property, 'set', moveInHtml);
-    Object.defineProperty(prototype, name, property);
-  }
-  for (const { prototype } of [Element, ShadowRoot])
+  for (const { prototype } of [Element, ShadowRoot]) {
+    interceptSetter(prototype, 'innerHTML', moveInHtml);
     intercept(prototype, 'setHTMLUnsafe', moveInHtml);
+  }
+  interceptSetter(Element.prototype, 'outerHTML', moveInHtml);
   intercept(Element.prototype, 'insertAdjacentHTML', moveInHtml);
   for (const name of ['write', 'writeln'] as const) intercept(Document.prototype, name, moveInHtml);
 }

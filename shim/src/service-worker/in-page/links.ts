@@ -4,7 +4,7 @@
  */
 import { hostLinkOf, type HostLinks } from '../host-links.ts';
 import { belowSite, inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
-import { intercept, translated } from './intercept.ts';
+import { intercept, interceptSetter, translated } from './intercept.ts';
 
 /** The attributes that are changed for the moment, the latest first. */
 const undoes: (() => void)[] = [];
@@ -142,11 +142,8 @@ function trackHostLinks(): (link: Element) => boolean {
   const note = (_args: unknown[], link: object): void => {
     if (link instanceof Element && !link.hasAttribute('href')) built.add(link);
   };
-  const { prototype } = HTMLAnchorElement;
-  const property = Object.getOwnPropertyDescriptor(prototype, 'href') ?? {};
-  intercept(property, 'set', note);
-  Object.defineProperty(prototype, 'href', property);
-  intercept(prototype, 'setAttribute', note);
+  interceptSetter(HTMLAnchorElement.prototype, 'href', note);
+  intercept(HTMLAnchorElement.prototype, 'setAttribute', note);
   return (link) => {
     const url = link.getAttribute('href') ?? '';
     if (built.has(link) || !/^(https?:)?\/\//i.test(url)) return false;

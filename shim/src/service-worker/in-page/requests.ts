@@ -1,7 +1,7 @@
-/** The requests that a page's scripts send. This is also the page's half of `../aborts.ts`. */
-import { REQUEST_MARK } from '../aborts.ts';
+/** The requests that the scripts of a page or worker send. This is also their half of `../aborts.ts`. */
+import { reportAbort, REQUEST_MARK } from '../aborts.ts';
 import { inOrigin, type Place } from '../root-paths.ts';
-import { intercept, translated } from './intercept.ts';
+import { intercept, resolved, translated } from './intercept.ts';
 
 /**
  * Gives requests for the server's own address the page's origin, since the browser would otherwise apply its rules
@@ -13,12 +13,16 @@ export function routeRequests(place: Place): void {
     if (args.length > 0) args[0] = toOrigin(args[0]);
   };
   // It passes the service worker by. Not all browsers have it, so pages can do without.
-  Reflect.deleteProperty(window, 'fetchLater');
+  Reflect.deleteProperty(globalThis, 'fetchLater');
   markFetches();
   markXmlHttpRequests();
   for (const name of ['fetch', 'Request', 'EventSource'] as const)
-    intercept(window, name, changeFirst);
-  intercept(Navigator.prototype, 'sendBeacon', changeFirst);
+    intercept(globalThis, name, changeFirst);
+  intercept(navigator, 'sendBeacon', changeFirst);
+  // cast: the library's types are a window's.
+  intercept(globalThis as { importScripts?: unknown }, 'importScripts', (args) => {
+    for (const [index, url] of args.entries()) args[index] = toOrigin(url);
+  });
   intercept(XMLHttpRequest.prototype, 'open', (args) => {
     if (args.length > 1) args[1] = toOrigin(args[1]);
   });
@@ -26,19 +30,19 @@ export function routeRequests(place: Place): void {
 
 /** A URL of this origin with a new mark, and the function that reports the abort of its request. */
 function marked(written: unknown): { url: string; abort: () => void } | undefined {
-  const url = URL.parse(String(written), document.baseURI);
+  const url = resolved(String(written));
   if (!url?.href.startsWith(`${location.origin}/`)) return undefined;
-  url.hash = REQUEST_MARK + crypto.randomUUID();
-  return { url: url.href, abort: () => navigator.serviceWorker.controller?.postMessage(url.hash) };
+  url.hash = REQUEST_MARK + globalThis.crypto.randomUUID();
+  return { url: url.href, abort: () => reportAbort(url.hash) };
 }
 
 function markFetches(): void {
-  const { Request } = window;
+  const { Request } = globalThis;
   /** Each request has a signal, but these were given one. */
   const abortable = new WeakSet<object>();
   const canAbort = (...[input, init]: Parameters<typeof fetch>): boolean =>
     Boolean(init?.signal) || (input instanceof Request && abortable.has(input));
-  window.Request = new Proxy(Request, {
+  globalThis.Request = new Proxy(Request, {
     construct(target, args: Parameters<typeof fetch>, newTarget): object {
       // cast: constructors return objects.
       const request = Reflect.construct(target, args, newTarget) as object;
@@ -60,7 +64,7 @@ function markFetches(): void {
     signal.addEventListener('abort', mark.abort);
     return send(new Request(mark.url, Object.defineProperty(request, 'body', { value: body })));
   };
-  window.fetch = new Proxy(fetch, {
+  globalThis.fetch = new Proxy(globalThis.fetch, {
     apply: (send, _receiver, args: Parameters<typeof fetch>) =>
       canAbort(...args) ? sendMarked(send, ...args) : send(...args),
   });

@@ -2,6 +2,8 @@
 import { belowSite, type Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { intercept } from './intercept.ts';
+import { dropKeepalive } from './keepalive.ts';
+import { routeRequests } from './requests.ts';
 import { nodeUrlOf } from './socket-urls.ts';
 
 /** The build puts this script into a function with this parameter. */
@@ -22,3 +24,6 @@ intercept(globalThis, 'WebSocket', (args) => {
   // Browsers refuse this port without trying it. The real address may be that of the visitor's machine.
   args[0] = 'wss://backtab.invalid:1/';
 });
+
+dropKeepalive();
+routeRequests(PLACE);
