@@ -9,23 +9,19 @@ import { ToolError } from '../builder/errors.ts';
 import { openStore } from '../builder/store.ts';
 
 /** The previous release. */
-export const VERSION = '0.1.0';
-const COMMIT = 'c3fd997';
+export const VERSION = '0.2.0';
+const COMMIT = '8d9be2d';
 
 /** Runs in that commit's tree. These are the steps of its `make dist`, without the SDK, which takes long. */
 const BUILD = `
 make typescript
 ./backtab c++ -std=c++20 -O2 examples/hello/hello.cc -o "$OUT/hello.wasm"
+./backtab c++ -std=c++20 -O2 -pthread examples/http/*.cc -o "$OUT/file-server.wasm"
 node_modules/.bin/node --input-type=module -e "
-  import { stageServers } from './servers/build.ts';
-  import { pack } from './tools/dist/pack.ts';
-  import { stageTool } from './tools/dist/tool.ts';
-  import { installTools, ports } from './tools/gallery.ts';
-  const [staged, servers] = [process.cwd() + '/build/staged/', [ports.recipes.get('redis')]];
-  await installTools(servers);
-  stageTool(staged + 'backtab');
-  await stageServers(staged, servers);
-  for (const name of ['backtab', 'redis']) pack(staged + name, process.env.OUT);"`;
+  import { installTools, ports } from './builder/gallery.ts';
+  import { packPackage } from './release/packages.ts';
+  await installTools([ports.recipes.get('redis')]);
+  for (const name of ['backtab', 'redis']) await packPackage(name, process.env.OUT);"`;
 
 /** @param inputs - digests of the files that the script takes from `$CHECKOUT` */
 function madeBy(commit: string, script: string, ...inputs: string[]) {
@@ -76,7 +72,7 @@ const applications = madeBy(
 /** Resolves to the directory with `NAME/site` of each application. It builds them first, which only a benchmark needs. */
 export const previousApplications = (): Promise<string> => applications.make();
 
-/** The directory with hello.wasm and the tarballs of `backtab` and Redis. */
+/** The directory with hello.wasm, file-server.wasm and the tarballs of `backtab` and Redis. */
 export const previousRelease = (): string => packages.directory();
 
 /** The path of the failure files of version 1 that tests/sim/format-1/write.ts has printed. */

@@ -1,6 +1,6 @@
 /** The two promises: the previous release's packages and programs keep working, and what it stored opens whole. */
 import assert from 'node:assert/strict';
-import { globSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { browserNames } from '../../../cli/src/browser/browsers.ts';
@@ -12,7 +12,8 @@ import { tarballOf } from '../../../release/servers/packed.ts';
 import { root, runOk, temporaryDirectory } from '../../support/sdk.ts';
 import { write } from '../databases/project.ts';
 import { Project } from './project.ts';
-import { Visitor } from '../../support/visitor.ts';
+import { becomes } from '../../browser/bundled-site/tab.ts';
+import { Visitor, type BundleTab } from '../../support/visitor.ts';
 
 const previous = (pattern: string): string[] => globSync(join(previousRelease(), pattern));
 const [runtime, redis] = [await tarballOf('backtab'), await tarballOf('redis')];
@@ -21,13 +22,7 @@ const [runtime, redis] = [await tarballOf('backtab'), await tarballOf('redis')];
 const [old, mixed, current] = [new Project(), new Project(), new Project()];
 after(() => [old, mixed, current].forEach((project) => project.remove()));
 installPackages(old.directory, previous('*.tgz'));
-// The step of CHANGELOG.md, since the peer range of those server packages ends before this version.
-const upgraded = {
-  dependencies: { backtab: `file:${runtime}` },
-  overrides: { backtab: '$backtab' },
-};
-write(mixed.directory, 'package.json', JSON.stringify(upgraded));
-installPackages(mixed.directory, previous('*redis*.tgz'));
+installPackages(mixed.directory, [runtime, ...previous('*redis*.tgz')]);
 installPackages(current.directory, [runtime, redis]);
 
 async function printed({ directory: cwd }: Project, script: string): Promise<string> {
@@ -100,6 +95,98 @@ for (const [name, project] of Object.entries({ old: mixed, new: current })) {
     const read = `await using copy = await redis.start({ from: 'saved.snapshot', config });
       [copy, server].forEach(show);`;
     assert.equal(await printed(project, shared + read), stored);
+  });
+}
+
+/** A site whose nodes count the visits, in a file and in Redis. */
+const countingSite = {
+  open: 'web:80',
+  hostname: '127.0.0.1',
+  edit: ['index.html'],
+  nodes: [
+    { name: 'seed', program: previous('hello.wasm')[0], disk: 'runs', setup: true, once: true },
+    { name: 'runs', program: previous('hello.wasm')[0], disk: 'runs', after: ['seed'] },
+    { name: 'cache', server: 'redis', disk: 'cache' },
+    {
+      name: 'count',
+      program: join(root, 'build/gallery/redis-cli.wasm'),
+      args: ['-h', 'cache', 'INCR', 'visits'],
+      waitFor: ['cache'],
+    },
+    {
+      name: 'web',
+      program: previous('file-server.wasm')[0],
+      args: ['80', '/www'],
+      file: ['/www/index.html=index.html'],
+      after: ['runs', 'count'],
+    },
+  ],
+};
+
+for (const browser of browserNames) {
+  test(`an old site upgrades with its visitor's data, service worker and caches in ${browser}`, async (t) => {
+    const site = temporaryDirectory(t);
+    const publish = async (project: Project): Promise<void> => {
+      write(project.directory, 'index.html', '<!doctype html><p>original');
+      write(project.directory, 'stack.json', JSON.stringify(countingSite));
+      await command(project, 'bundle', 'stack.json', site);
+    };
+    const counts = async (tab: BundleTab, visits: number): Promise<void> => {
+      await tab.printed('runs', new RegExp(`Runs on this disk: ${visits + 1}`));
+      await tab.printed('count', new RegExp(`^${visits}\\s`));
+    };
+    const stored = (tab: BundleTab): Promise<string> =>
+      tab.evaluate(({ document, localStorage }) =>
+        [document.cookie, ...Object.keys(localStorage).sort()].join(),
+      );
+    const cached = (tab: BundleTab): Promise<string[]> =>
+      tab.page.evaluate(async () => {
+        const lists = (await caches.keys()).map(async (name) => (await caches.open(name)).keys());
+        const paths = (await Promise.all(lists)).flat().map(({ url }) => new URL(url).pathname);
+        return paths.filter((path) => path.startsWith('/files/'));
+      });
+    await publish(old);
+    await using visitor = await Visitor.start(browser, site);
+    /** Closes a tab when the caches have all that it has downloaded, and no file of another version. */
+    const leave = async (tab: BundleTab): Promise<void> => {
+      const downloaded = visitor.requests.filter((path) => path.startsWith('/files/'));
+      await becomes(async () => {
+        const paths = await cached(tab);
+        const stale = paths.filter((path) => !existsSync(join(site, path)));
+        return [stale, downloaded.filter((path) => !paths.includes(path))];
+      }, [[], []]);
+      await tab.page.close();
+      visitor.requests.length = 0;
+    };
+
+    let tab = await visitor.visit(/original/);
+    await counts(tab, 1);
+    await tab.evaluate(({ document, localStorage }) => {
+      document.cookie = 'user=me; max-age=3600';
+      localStorage.setItem('older', '1');
+    });
+    await tab.edit('index.html', (text) => text.replace('original', 'edited'));
+    await tab.shows(/edited/);
+    await leave(tab);
+
+    await publish(current);
+    tab = await visitor.visit(/edited/);
+    await counts(tab, 2);
+    // Reset finds this key only if the new service worker has served the very first page.
+    await tab.evaluate(({ localStorage }) => localStorage.setItem('newer', '1'));
+    await leave(tab);
+
+    tab = await visitor.visit(/edited/);
+    await counts(tab, 3);
+    assert.deepEqual(
+      visitor.requests.filter((path) => path !== '/service-worker.js'),
+      ['/'],
+    );
+    assert.equal(await stored(tab), 'user=me,newer,older');
+    await tab.reset();
+    await tab.shows(/original/);
+    await counts(tab, 1);
+    assert.equal(await stored(tab), 'user=me,older');
   });
 }
 
