@@ -93,6 +93,16 @@ for (const kind of ['an ordinary server', 'a bundle']) {
       assert.equal(await tab.evaluate('history.length'), before + 4);
     });
 
+    test("the nodes that a page's observer gets are instances of its own classes", async () => {
+      const tab = await visit();
+      const isOwn = `new Promise((resolve) => {
+        new MutationObserver(([{ addedNodes }]) => resolve(addedNodes[0] instanceof HTMLElement))
+          .observe(document.body, { childList: true });
+        document.body.insertAdjacentHTML('beforeend', '<p>');
+      })`;
+      assert.equal(await tab.evaluate(isOwn), true);
+    });
+
     test('the address follows a single-page app, and a page that is not HTML', async () => {
       const tab = await visit('/app');
       await tab.run(`history.pushState(null, '', '/app/7#a'); document.title = 'Seven'`);

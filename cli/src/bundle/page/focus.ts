@@ -1,4 +1,5 @@
 /** Sends the keyboard to the site, as if that had the tab to itself. */
+import { watchChanges } from './changes.ts';
 import { find } from './view.ts';
 
 const element = find('iframe', HTMLIFrameElement);
@@ -19,12 +20,11 @@ export function autofocus(page: Document): void {
       if (page.activeElement === page.body) field.focus();
     if (page.activeElement !== page.body) additions.disconnect();
   };
-  const additions = new MutationObserver(() => {
+  const additions = watchChanges(page, () => {
     cancelAnimationFrame(pending);
     pending = requestAnimationFrame(attempt);
   });
   let pending = requestAnimationFrame(attempt);
-  additions.observe(page, { childList: true, subtree: true });
   page.addEventListener('focusin', () => additions.disconnect());
   page.addEventListener('readystatechange', attempt, { once: true });
 }

@@ -1,5 +1,6 @@
 /** The frame with the site. The tab's address and title follow it, and it follows the address. */
 import { fragmentOf, linkBelowSite, PAGE_EVENT, pathWithin } from '../../../../shim/src/tool.ts';
+import { watchChanges } from './changes.ts';
 import { autofocus } from './focus.ts';
 import { openOutside } from './outside.ts';
 import { watchSheets } from './paper-copy.ts';
@@ -197,8 +198,7 @@ export class SiteFrame extends EventTarget {
       autofocus(page);
       printByKey(inner);
       watchSheets(page);
-      const changes = { childList: true, characterData: true, subtree: true };
-      new MutationObserver(() => this.#showTitle()).observe(page, changes);
+      watchChanges(page, () => this.#showTitle());
       if ('navigation' in window) {
         inner.navigation.addEventListener('currententrychange', () => {
           if (this.#leaving?.destination.sameDocument) this.#leaving = undefined;
