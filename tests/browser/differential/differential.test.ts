@@ -21,10 +21,11 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { browserNames } from '../../../cli/src/browser/browsers.ts';
 import { browserSetting } from '../../support/settings.ts';
 import { differences } from './differences.ts';
 import { Internet } from './internet.ts';
-import { compare } from './outcome.ts';
+import { compare, type Aspect } from './outcome.ts';
 import { pagesWith, requestedFiles, responsesOf, type Case, type ProbePage } from './pages.ts';
 import { libraryFiles } from './probes/libraries.ts';
 import { Visit, type Site } from './visit.ts';
@@ -49,6 +50,9 @@ after(async () => {
   rmSync(scratch, { recursive: true, force: true });
 });
 
+const schemes = ['http', 'https'];
+/** With `csp`, every response has `default-src 'self'`. */
+const policies = ['plain', 'csp'];
 const hostnames = {
   unset: { origin: `http://web:${internet.port}`, port: internet.port, hostname: undefined },
   name: { origin: 'http://app.test', port: 80, hostname: 'app.test' },
@@ -128,26 +132,51 @@ async function checkOrdinary(pages: readonly ProbePage[], policy: string): Promi
 /** Where a case in a bundle disagrees with the ordinary server and the manual. */
 function disagreements(ordinary: Visit, bundled: Visit, name: string, site: string): string[] {
   const found = compare(ordinary.outcome(name), bundled.outcome(name));
-  const rows = differences.filter(({ cases }) => cases.test(`${name} ${browserName} ${site}`));
+  const differsIn = (aspects: readonly Aspect[]): boolean =>
+    found.some(([aspect]) => aspects.includes(aspect));
+  const rows = Object.entries(differences)
+    .flatMap(([row, entries]) => entries.map((entry) => ({ row, ...entry })))
+    .filter(({ cases }) => cases.test(`${name} ${browserName} ${site}`));
+  const allowed: Aspect[] = rows.flatMap(({ aspects }) => aspects);
   const faults = found
-    .filter(([aspect]) => !rows.some(({ aspects }) => aspects.includes(aspect)))
+    .filter(([aspect]) => !allowed.includes(aspect))
     .map(([aspect, text]) => `${aspect}: ${text}`);
-  for (const { row, aspects, log } of rows) {
-    if (!found.some(([aspect]) => aspects.includes(aspect)))
-      faults.push(`contradicts the row "${row}"`);
+  for (const { row, aspects, log, isRace } of rows) {
+    if (!isRace && !differsIn(aspects)) faults.push(`contradicts the row "${row}"`);
     if (log?.test(bundled.log) === false) faults.push(`does not log ${log}`);
   }
+  if (
+    differsIn(['host']) &&
+    differsIn(['requests', 'shown', 'unfinished']) &&
+    !rows.some(({ log }) => log)
+  )
+    faults.push("ends in the host's 404, and needs a message in the log");
   return faults;
 }
 
-for (const policy of ['plain', 'csp']) {
+test('the manual has a row for each difference, and each row has a probe', () => {
+  const manual = readFileSync(join(root, 'docs/reference/limits.md'), 'utf8');
+  const table = /# Differences from an ordinary server[^]*?---\|\n([^]*?)\n\n/.exec(manual)?.[1];
+  assert.deepEqual(table?.match(/(?<=^\| ).*?(?= \|)/gm), Object.keys(differences));
+  const names = pagesWith(() => true).flatMap(({ cases }) => cases.map(({ name }) => name));
+  const texts = [names, [...browserNames], schemes, Object.keys(hostnames), policies].reduce(
+    (starts, words) => starts.flatMap((start) => words.map((word) => `${start} ${word}`)),
+  );
+  for (const { cases } of Object.values(differences).flat())
+    assert.ok(
+      texts.some((text) => cases.test(text)),
+      `No case matches ${cases}.`,
+    );
+});
+
+for (const policy of policies) {
   const pages = pagesWith(
     ({ name, only = browserName, violatesPolicy }) =>
       wantedProbes.test(name) && only === browserName && !(violatesPolicy && policy === 'csp'),
   );
   let ordinaryVisit: Promise<Visit> | undefined;
   for (const [kind, { origin, port, hostname }] of Object.entries(hostnames)) {
-    for (const scheme of ['http', 'https']) {
+    for (const scheme of schemes) {
       const site = `${scheme} ${kind} ${policy}`;
       if (!wantedSites.test(site) || pages.length === 0) continue;
       test(`a bundle behaves like an ordinary server: ${site}`, async () => {

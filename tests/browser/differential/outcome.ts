@@ -15,7 +15,14 @@ export interface Outcome {
   readonly strays: readonly Stray[];
 }
 
-export type Aspect = 'requests' | 'headers' | 'referer' | 'shown' | 'unfinished' | Stray['to'];
+export type Aspect =
+  | 'requests'
+  | 'repeats'
+  | 'headers'
+  | 'referer'
+  | 'shown'
+  | 'unfinished'
+  | Stray['to'];
 
 /** Keeps the parts of a request that applications act on, without their random values. */
 export function parseRequest(request: string): Received {
@@ -47,11 +54,13 @@ function changes(expected: readonly string[], actual: readonly string[]): string
   return [...only('lacks ', expected, actual), ...only('has ', actual, expected)].join('; ');
 }
 
+const linesOf = ({ received }: Outcome): string[] => received.map(({ line }) => line);
+
 /** Caches decide how often a static file is requested, so only the other requests are counted. */
-function countedRequests({ received }: Outcome): string[] {
-  return received.map(({ line, path }) => {
+function repeatsOf({ received }: Outcome): string[] {
+  return received.flatMap(({ line, path }) => {
     const count = received.filter((other) => other.line === line).length;
-    return count > 1 && /(\/|\.html|\.txt)$/.test(path) ? `${line} (${count} times)` : line;
+    return count > 1 && /(\/|\.html|\.txt)$/.test(path) ? `${line} ${count} times` : [];
   });
 }
 
@@ -77,7 +86,8 @@ export function compare(ordinary: Outcome, bundled: Outcome): [Aspect, string][]
   const aspects: [Aspect, string][] = [
     ['machine', strays('machine')],
     ['host', strays('host')],
-    ['requests', changes(countedRequests(ordinary), countedRequests(bundled))],
+    ['requests', changes(linesOf(ordinary), linesOf(bundled))],
+    ['repeats', changes(repeatsOf(ordinary), repeatsOf(bundled))],
     ['headers', headers(/^(?!referer:)/)],
     ['referer', headers(/^referer:/)],
     [

@@ -56,10 +56,13 @@ export class Visit {
 
   /** What a case has caused so far. */
   outcome(name: string): Outcome {
+    const library = `/libraries/${name.replace(/\w+$/, '')}`;
     return {
       received: this.#received.filter(({ path }) => path.includes(`/${name}/`)),
       shown: this.#shown.get(name),
-      strays: this.#site.strays.filter(({ url }) => url.pathname.includes(`/${name}/`)),
+      strays: this.#site.strays.filter(({ url }) =>
+        [`/${name}/`, library].some((part) => url.pathname.includes(part)),
+      ),
     };
   }
 

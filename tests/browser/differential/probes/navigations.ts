@@ -71,7 +71,9 @@ export const frameNavigations: Probes = {
   ),
   'frame-location': {
     html: '<iframe></iframe>',
-    script: `element.contentWindow.location = '@/a.html'; return title(element)`,
+    script: `element.contentWindow.location = '@/a.html';
+      await event(element, 'load');
+      return element.contentDocument?.title`,
   },
 };
 
