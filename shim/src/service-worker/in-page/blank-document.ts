@@ -8,7 +8,7 @@ import { Copies, nodeUrlOf, pathOf, replaceEach } from './copies.ts';
 import type { Realm } from './embedded.ts';
 import { intercept } from './intercept.ts';
 import { Overrides, sizeAttributes } from './overrides.ts';
-import { allows, NO_PLAIN_HTTP, policyElement, type RequestKind } from './policies.ts';
+import { allows, guardOf, policyElement, type RequestKind } from './policies.ts';
 
 /** The start tag of a script up to its URL, and that URL. */
 const SCRIPT = /(<script\s(?:[^>]*?\s)?src\s*=\s*)("[^"]*"|'[^']*'|[^\s>]+)/gi;
@@ -60,7 +60,10 @@ export class BlankDocument {
   /** Begins to watch the document. */
   start(): void {
     // A policy stays in force without its element.
-    this.#document.querySelector('head')?.appendChild(policyElement(NO_PLAIN_HTTP)).remove();
+    this.#document
+      .querySelector('head')
+      ?.appendChild(policyElement(guardOf(this.#place)))
+      .remove();
     // The result of a `javascript:` URL is noticed only when it has loaded.
     if (this.#document.readyState === 'complete')
       for (const element of this.#document.querySelectorAll<Loader>('img, link, script'))

@@ -1,6 +1,6 @@
 /** Copies of the node's files for documents that have no service worker. */
 import { binaryString } from '../../net/http/byte-strings.ts';
-import { linkBelowSite, type Place } from '../root-paths.ts';
+import { belowSite, type Place } from '../root-paths.ts';
 import type { RequestKind } from './policies.ts';
 
 /** An `@import` with its URL, or another `url()`. */
@@ -17,7 +17,7 @@ export function nodeUrlOf(
   base?: string,
 ): string | undefined {
   if (written === null || /^\s*(#|$)/.test(written)) return undefined;
-  const url = linkBelowSite(place, URL.parse(written, base)?.href ?? '');
+  const url = belowSite(place, URL.parse(written, base)?.href ?? '');
   return url.startsWith(place.scope) ? url : undefined;
 }
 

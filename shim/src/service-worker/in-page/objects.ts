@@ -28,8 +28,7 @@ export function objects(place: Place, header: string): Watcher {
     if (name === undefined) return;
     const held = element.getAttribute(HELD_PREFIX + name);
     element.removeAttribute(HELD_PREFIX + name);
-    if (held !== null && !element.hasAttribute(name)) element.setAttribute(name, held);
-    const value = element.attributes.getNamedItem(name)?.value ?? null;
+    const value = element.attributes.getNamedItem(name)?.value ?? held;
     const last = states.get(element);
     if (last?.value === value) return;
     last?.undo?.();
@@ -39,12 +38,17 @@ export function objects(place: Place, header: string): Watcher {
     states.set(element, state);
     const url = nodeUrlOf(place, value, element.baseURI);
     const policies = policiesOf(header);
-    if (url === undefined || !allows(policies, 'object', "'self'")) return;
+
     const refuse = (why: string): void =>
-      warn(place.siteUrl, `<${element.localName}> cannot show ${pathOf(place, url)}: ${why}.`);
+      warn(
+        place.siteUrl,
+        `<${element.localName}> cannot show ${pathOf(place, url ?? '')}: ${why}.`,
+      );
     // An editor would save the changes.
-    if (element.parentElement?.isContentEditable) {
-      refuse('it is in editable content');
+    const isEdited = url !== undefined && element.parentElement?.isContentEditable;
+    if (isEdited) refuse('it is in editable content');
+    if (url === undefined || isEdited || !allows(policies, 'object', "'self'")) {
+      if (held !== null && value === held) element.setAttribute(name, held);
       return;
     }
     element.removeAttribute(name);

@@ -1,4 +1,5 @@
 /** Reads Content-Security-Policies, so that a copy is made only where the browser would have loaded the original. */
+import { ownHosts, type Place } from '../root-paths.ts';
 
 /** The directives for each kind of request that count before `default-src`, in order. */
 const directives = {
@@ -18,7 +19,13 @@ export type RequestKind = keyof typeof directives;
  * The policy for a document that has no service worker. A server's own address has `http:`, and may be that of the
  * visitor's machine. No policy can forbid a single address.
  */
-export const NO_PLAIN_HTTP = `default-src 'self' https: wss: data: blob: 'unsafe-inline' 'unsafe-eval'`;
+export function guardOf({ scope, siteUrl }: Place): string {
+  // Below HTTPS the browser upgrades the address first, and only its port tells it from others.
+  const isUpgraded =
+    scope.startsWith('https:') && /^(?!127\.|localhost:).*:\d+$/.test(ownHosts(siteUrl)[0]);
+  const others = isUpgraded ? 'https://* wss://*' : 'https: wss:';
+  return `default-src 'self' ${others} data: blob: 'unsafe-inline' 'unsafe-eval'`;
+}
 
 /** The policies of a page's header and of its `<meta>` elements. */
 export function policiesOf(header: string, page = document): string[] {

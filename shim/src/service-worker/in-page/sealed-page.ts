@@ -3,12 +3,12 @@
  * an origin cannot load `blob:` URLs. The page is not trusted and can read its copy, so its files are fetched without
  * cookies, only from its own site, and only if they are what an element could load.
  */
-import type { Place } from '../root-paths.ts';
+import { linkBelowSite, type Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { Copies, CSS_URL, dataUrlOf, nodeUrlOf, pathOf, replaceEach } from './copies.ts';
 import {
   allows,
-  NO_PLAIN_HTTP,
+  guardOf,
   policiesOf,
   policiesOfResponse,
   policyElement,
@@ -97,11 +97,12 @@ export class SealedPage {
     for (const style of page.querySelectorAll('style'))
       work.push(copies.inCss(style.textContent, base).then((css) => (style.textContent = css)));
     change('*', 'style', (css) => copies.inCss(css, base));
+    const toLink = (link: string): string =>
+      linkBelowSite(place, URL.parse(link, base)?.href ?? link);
     change('a, area', 'href', (link) =>
-      link.startsWith('#') ? `about:srcdoc${link}` : (nodeUrlOf(place, link, base) ?? link),
+      link.startsWith('#') ? `about:srcdoc${link}` : toLink(link),
     );
-    for (const name of ['action', 'formaction'])
-      change('*', name, (link) => nodeUrlOf(place, link, base) ?? link);
+    for (const name of ['action', 'formaction']) change('*', name, toLink);
     for (const [selector, name, kind] of files) {
       change(selector, name, (value, element) =>
         replaceEach(
@@ -125,7 +126,7 @@ export class SealedPage {
     await Promise.all(work);
     if (runsScripts && page.scripts.length > 0)
       this.#refuse('what its scripts request', 'send it with postMessage, if they need any');
-    page.head.prepend(...[NO_PLAIN_HTTP, ...this.policies].map(policyElement));
+    page.head.prepend(...[guardOf(place), ...this.policies].map(policyElement));
     return `<!doctype html>${String(outerHtml?.get?.call(page.documentElement))}`;
   }
 
