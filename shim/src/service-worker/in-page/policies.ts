@@ -20,11 +20,21 @@ export type RequestKind = keyof typeof directives;
  * visitor's machine. No policy can forbid a single address.
  */
 export function guardOf({ scope, siteUrl }: Place): string {
-  // Below HTTPS the browser upgrades the address first, and only its port tells it from others.
-  const isUpgraded =
-    scope.startsWith('https:') && /^(?!127\.|localhost:).*:\d+$/.test(ownHosts(siteUrl)[0]);
-  const others = isUpgraded ? 'https://* wss://*' : 'https: wss:';
-  return `default-src 'self' ${others} data: blob: 'unsafe-inline' 'unsafe-eval'`;
+  const others = scope.startsWith('https:') ? secureHostsBut(ownHosts(siteUrl)[0]) : 'https:';
+  return `default-src 'self' ${others} wss: data: blob: 'unsafe-inline' 'unsafe-eval'`;
+}
+
+/** Below HTTPS the browser upgrades an address first, unless it is a loopback one. Its port or its domain remains. */
+function secureHostsBut(own: string): string {
+  if (/^(127\.|localhost(:|$))/.test(own)) return 'https:';
+  if (/:\d+$/.test(own)) return 'https://*';
+  const letters = Array.from('abcdefghijklmnopqrstuvwxyz');
+  const domains = letters
+    .flatMap((first) => letters.map((second) => first + second))
+    .concat('com org net edu gov info biz app dev cloud xyz'.split(' '));
+  // A public name is not the visitor's machine.
+  if (domains.some((domain) => own.endsWith(`.${domain}`))) return 'https:';
+  return domains.map((domain) => `*.${domain}:*`).join(' ');
 }
 
 /** The policies of a page's header and of its `<meta>` elements. */
