@@ -180,6 +180,14 @@ test('a synchronous request for the web host is reported', chromiumOnly, async (
   await logs('synchronous XMLHttpRequest for /now');
 });
 
+test("a written frame's own observer gets elements of its own classes", async () => {
+  await visit('', '<iframe></iframe>');
+  const observe = `new MutationObserver(([{ addedNodes }]) => (isOwn = addedNodes[0] instanceof Element))
+    .observe(document.body, { childList: true }); document.body.innerHTML = '<p>'`;
+  await run(`frames[0].eval(${JSON.stringify(observe)})`);
+  await sees('frames[0].isOwn', true);
+});
+
 test('document.open opens a window of the node', async () => {
   await visit('', `<iframe name=f></iframe><button onclick="open('/help', 'f', '')"></button>`);
   await run('it.click()');

@@ -4,7 +4,7 @@
  */
 import type { Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
-import { Copies, nodeUrlOf, pathOf, replaceEach } from './copies.ts';
+import { Copies, MISSING, nodeUrlOf, pathOf, replaceEach } from './copies.ts';
 import type { Realm } from './embedded.ts';
 import { intercept } from './intercept.ts';
 import { Overrides, sizeAttributes } from './overrides.ts';
@@ -51,7 +51,7 @@ export class BlankDocument {
     // The URLs end with the window that has made them.
     this.#copies = new Copies(
       place,
-      (blob) => realm.URL.createObjectURL(blob),
+      (blob) => (realm.closed ? MISSING : realm.URL.createObjectURL(blob)),
       (url, kind) => this.#fetch(url, kind),
     );
     this.#overrides = new Overrides(realm.document, realm.CSSStyleSheet);

@@ -2,7 +2,7 @@
  * A frame or a pop-up without a URL has no service worker, so what a script writes into it is asked of the
  * real network. The page, which has one, finds such windows and fetches for them.
  */
-import { linkBelowSite, type Place } from '../root-paths.ts';
+import { inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { BlankDocument } from './blank-document.ts';
 import { forwardOpen } from './document-open.ts';
@@ -44,6 +44,12 @@ export function serveBlankFrames(
     served.add(inner);
     // cast: the window of a document of this origin.
     const realm = opened as Realm;
+    // In Chromium, all observers share records with the classes of the first callback's window.
+    new MutationObserver(realm.Boolean).observe(inner, {
+      childList: true,
+      attributes: true,
+      subtree: true,
+    });
     if (realm.navigator.serviceWorker.controller === null)
       new BlankDocument(realm, place, policiesOf(policies)).start();
     moveLinks(realm, onNode);
@@ -83,6 +89,17 @@ export function serveBlankFrames(
     }
   };
 
+  const warnOfAddress = (): void =>
+    warn(
+      place.siteUrl,
+      "A frame or pop-up without a URL has gone to another origin. If a script has assigned the application's absolute address to its location, assign a path instead.",
+    );
+  // Firefox fires no `load` for a frame that a policy has stopped.
+  addEventListener('securitypolicyviolation', ({ effectiveDirective, blockedURI }) => {
+    const url = URL.parse(blockedURI)?.href ?? '';
+    if (effectiveDirective === 'frame-src' && inOrigin(place, url) !== url) warnOfAddress();
+  });
+
   /** The page of the web host that each window has last shown, until the next. The node may redirect to it. */
   const lost = new WeakMap<Window, string>();
   /**
@@ -93,11 +110,7 @@ export function serveBlankFrames(
   const recover = (inner: Window, wasBlank: boolean): boolean => {
     const [page, last] = [documentOf(inner), lost.get(inner)];
     lost.delete(inner);
-    if (page === undefined && wasBlank)
-      warn(
-        place.siteUrl,
-        "A frame or pop-up without a URL has gone to another origin. If a script has assigned the application's absolute address to its location, assign a path instead.",
-      );
+    if (page === undefined && wasBlank) warnOfAddress();
     if (page === undefined || (navigationOf(page)?.responseStatus ?? 0) < 400) return false;
     if (
       inner.navigator.serviceWorker.controller?.scriptURL ===
