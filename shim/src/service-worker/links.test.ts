@@ -63,6 +63,9 @@ test('a page is the same but for its links, however it arrives', async () => {
 test('the script precedes those of the page, and each module has one URL', async () => {
   for (const expected of [
     '<!doctype html><html><meta charset=utf-8><title>a</title>[script]<p>',
+    '<title>a</title>[script]',
+    'text[script]',
+    '<title>a',
     '[script]<meta http-equiv=Content-Security-Policy content=x><script src=/a.js></script>',
     '[script]<script src=/a.js type=module></script><link rel=modulepreload href=/b.js />',
     `[script][map]<script type=module></script><script src="${homePath}/a.js" type=module></script>`,

@@ -124,7 +124,10 @@ class LinkChanger {
           this.#tag = this.#slice(start, end).toLowerCase();
           this.#attributes = [];
         },
-        onclosetag: passed,
+        onclosetag: (_start, end) => {
+          this.#pass(end);
+          this.#tag = '';
+        },
         onattribname: (start, end) =>
           this.#attributes.push({ name: this.#slice(start, end).toLowerCase(), nameStart: start }),
         onattribdata: (start, end) => {
@@ -155,7 +158,10 @@ class LinkChanger {
   }
 
   end(): Uint8Array<ArrayBuffer> {
+    // A page with only a head or text has no script yet. In an unfinished tag or title, that would be shown.
+    const isComplete = !this.#text.includes('<') && this.#tag !== 'title';
     this.#pass(this.#start + this.#text.length);
+    if (isComplete) this.#changed += this.#script;
     return this.#take();
   }
 

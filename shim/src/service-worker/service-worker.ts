@@ -12,7 +12,7 @@ import { errorResponse, explain } from './error-page.ts';
 import { exitOf, exitPage } from './exit-page.ts';
 import { Gateway, GatewayError } from './gateway.ts';
 import { fragmentOf, homePageOf } from './home-pages.ts';
-import { hostLinkOf, type HostLinks } from './host-links.ts';
+import { HOST_PATH, hostLinkOf, unlessMissing, type HostLinks } from './host-links.ts';
 import { askLastEventId, type Client } from './last-event-id.ts';
 import { networksOf } from './networks.ts';
 import { preludeFor, withPrelude } from './prelude.ts';
@@ -189,13 +189,25 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
 async function navigate(event: FetchEvent, site: Site, path: string): Promise<Response> {
   const { request } = event;
   const siteUrl = urlOf(scope, site);
-  if (request.destination === 'document' && request.method === 'GET') {
+  const isTab = request.destination === 'document' && request.method === 'GET';
+  if (isTab && path.startsWith(`/${HOST_PATH}/`) && (await isBundled(site))) {
+    const url = location.origin + path.slice(1 + HOST_PATH.length) + new URL(request.url).hash;
+    return Response.redirect(await unlessMissing({ scope, siteUrl }, url));
+  }
+  if (isTab) {
     const home = await homePageOf(siteUrl);
     // An open home page allows scripts. Without one, nothing would start the servers for this bookmark.
     if (home !== undefined && !(await mayRunScripts(site)))
       return Response.redirect(home + fragmentOf(path + new URL(request.url).hash));
   }
   const response = await respond(event, site, path);
+  const target = response.headers.get('location') ?? '';
+  if (
+    target.startsWith(`${location.origin}/`) &&
+    !target.startsWith(scope) &&
+    (await isBundled(site))
+  )
+    response.headers.set('location', await unlessMissing({ scope, siteUrl }, target));
   const exit = exitOf(request, response);
   return exit && (await isBundled(site)) ? exitPage(exit) : response;
 }

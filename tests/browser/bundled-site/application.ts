@@ -91,6 +91,7 @@ const responses = {
   'to-image': redirect(`${outsideUrl}image.svg`),
   'to-host': redirect(`${publicUrl}to-host/`),
   'to-docs': redirect(`${publicUrl}docs/`),
+  'to-stored': redirect(`${publicUrl}two`),
   'host-link': page(`<a href="${publicUrl}docs/">a</a>`),
   'scriptless-link': page(
     `<a href="${publicUrl}docs/">a</a>`,

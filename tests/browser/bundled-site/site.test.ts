@@ -496,6 +496,8 @@ suite("a bundle's page", () => {
       assert.doesNotMatch(String(await tab.page.evaluate(text)), /Referer/);
       await follow();
     }
+    await tab.page.evaluate(`location.hash = '/to-stored'`);
+    await tab.isAt('/two', 'Two');
     await tab.page.evaluate(`location.hash = '/to-docs'`);
     await tab.isAt('/docs/', 'Docs');
   });

@@ -2,7 +2,7 @@
  * The links and forms that the gateway has not seen, because a script has made or fetched them. Each is moved to
  * the node while it is being used, and then gets its own spelling back.
  */
-import { hostLinkOf, type HostLinks } from '../host-links.ts';
+import { HOST_PATH, hostLinkOf, type HostLinks } from '../host-links.ts';
 import { belowSite, inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
 import { intercept, interceptSetter, translated } from './intercept.ts';
 
@@ -76,7 +76,9 @@ export function keepLinksOnNode(place: Place, prepareToLeave: () => void): void 
     if (link instanceof HTMLElement && link.isContentEditable) return;
     const name = link.hasAttribute('href') ? 'href' : 'xlink:href';
     if (isOfHost(link)) {
+      if (!event.type.endsWith('click') || link.hasAttribute('download')) return;
       setBriefly(link, 'target', '_blank');
+      move(link, name, (url) => place.siteUrl + HOST_PATH + url.slice(location.origin.length));
       return;
     }
     const pings = link.getAttribute('ping') ?? '';

@@ -1,6 +1,8 @@
 /** The requests that the scripts of a page or worker send. This is also their half of `../aborts.ts`. */
 import { reportAbort, REQUEST_MARK } from '../aborts.ts';
+import { isFirefox } from '../link-kinds.ts';
 import { inOrigin, type Place } from '../root-paths.ts';
+import { warn } from '../warnings.ts';
 import { intercept, resolved, translated } from './intercept.ts';
 
 /**
@@ -14,6 +16,7 @@ export function routeRequests(place: Place): void {
   };
   // It passes the service worker by. Not all browsers have it, so pages can do without.
   Reflect.deleteProperty(globalThis, 'fetchLater');
+  if (isFirefox) warnOfReports(place);
   markFetches();
   markXmlHttpRequests();
   for (const name of ['fetch', 'Request', 'EventSource'] as const)
@@ -86,5 +89,17 @@ function markXmlHttpRequests(): void {
     aborts.set(request, mark?.abort);
     if (mark !== undefined) args[1] = mark.url;
     request.addEventListener('readystatechange', onchange);
+  });
+}
+
+/** Firefox sends the report of a Content-Security-Policy past the service worker. */
+function warnOfReports({ siteUrl }: Place): void {
+  globalThis.addEventListener('securitypolicyviolation', ({ originalPolicy }) => {
+    const [, url] = /report-uri\s+([^\s;]+)/i.exec(originalPolicy) ?? [];
+    if (url !== undefined && resolved(url)?.origin === location.origin)
+      warn(
+        siteUrl,
+        'Firefox sends the reports of a Content-Security-Policy to the web host. Read them in the console.',
+      );
   });
 }
