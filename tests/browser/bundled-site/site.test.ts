@@ -530,9 +530,10 @@ suite("a bundle's page", () => {
     }
   });
 
-  test('printing gives the sheets of an ordinary server, and leaves the page as it was', async () => {
+  test('printing gives the sheets of an ordinary server, and leaves the page as it was', async (t) => {
     // Puppeteer takes the document that Firefox prints for a tab that never closes.
-    await using own = await fresh.browser.createBrowserContext();
+    const own = await fresh.browser.createBrowserContext();
+    t.after(() => own.close());
     const sheets: number[] = [];
     for (const url of [`${plainUrl}long`, `${demo}#/long`]) {
       const tab = await open(url, undefined, own);

@@ -5,7 +5,7 @@ import { autofocus } from './focus.ts';
 import { openOutside } from './outside.ts';
 import { watchSheets } from './paper-copy.ts';
 import { printByKey } from './print.ts';
-import { keepPosition, restorePosition, takePosition, type Position } from './scroll.ts';
+import { keepPosition, restorePosition, keptPosition, type Position } from './scroll.ts';
 import { find } from './view.ts';
 
 /** What the tab's history entry keeps of the site's, for a reload. */
@@ -48,7 +48,7 @@ export class SiteFrame extends EventTarget {
   /** The latest document with backtab's script. */
   #scripted: Document | null = null;
   /** Where the page that is being loaded again was scrolled to. */
-  #position = takePosition();
+  #position = keptPosition();
   #isOpen = false;
   /** Whether the site's page is being loaded in place of one of the web host. */
   #isRecovering = false;
@@ -197,7 +197,7 @@ export class SiteFrame extends EventTarget {
       this.#position = undefined;
       autofocus(page);
       printByKey(inner);
-      watchSheets(page);
+      watchSheets(page, this.#site);
       watchChanges(page, () => this.#showTitle());
       if ('navigation' in window) {
         inner.navigation.addEventListener('currententrychange', () => {

@@ -2,6 +2,12 @@
  * Copies what a page of the site shows, for printing. This page has neither the site's service worker nor its
  * Content-Security-Policy, so the copy has no scripts, and takes its images and styles from what has been loaded.
  */
+import { linkBelowSite } from '../../../../shim/src/tool.ts';
+
+type Rule = CSSRule &
+  Partial<
+    Pick<CSSImportRule, 'styleSheet' | 'layerName' | 'media'> & Pick<CSSFontFaceRule, 'style'>
+  >;
 
 /** Elements that run or load something, or change attributes. */
 const LEFT_OUT =
@@ -24,15 +30,38 @@ const is = <Name extends keyof HTMLElementTagNameMap>(
 ): element is HTMLElementTagNameMap[Name] =>
   element.localName === name && element.namespaceURI === document.head.namespaceURI;
 
-const loaded = new WeakSet<EventTarget>();
+/** The elements that have loaded, with the URL of their site. */
+const loaded = new WeakMap<EventTarget, string>();
 
 /** Notes which style sheets of a page load. One that its policy has blocked looks like one from a CDN. */
-export function watchSheets(page: Document): void {
-  page.addEventListener('load', ({ target }) => target && loaded.add(target), true);
+export function watchSheets(page: Document, siteUrl: string): void {
+  page.addEventListener('load', ({ target }) => target && loaded.set(target, siteUrl), true);
 }
 
-const hasLoaded = ({ ownerNode, parentStyleSheet }: CSSStyleSheet): boolean =>
-  parentStyleSheet ? hasLoaded(parentStyleSheet) : ownerNode !== null && loaded.has(ownerNode);
+const siteOf = ({ ownerNode, parentStyleSheet }: CSSStyleSheet): string | undefined =>
+  parentStyleSheet ? siteOf(parentStyleSheet) : loaded.get(ownerNode ?? window);
+
+/** Returns a sheet's rules, or undefined for one from a CDN, which scripts cannot read. */
+function rulesOf(sheet: CSSStyleSheet, { defaultView }: Document): CSSRule[] | undefined {
+  try {
+    return [...sheet.cssRules];
+  } catch {
+    const siteUrl = siteOf(sheet);
+    if (siteUrl === undefined || sheet.href === null || defaultView === null) return [];
+    const url = linkBelowSite({ scope: new URL('../..', siteUrl).href, siteUrl }, sheet.href);
+    if (!url.startsWith(siteUrl)) return undefined;
+    // Firefox also hides one with the application's own address, which would lead this page to the real network.
+    const [request, parsed] = [new defaultView.XMLHttpRequest(), new CSSStyleSheet()];
+    try {
+      request.open('GET', url, false);
+      request.send();
+      parsed.replaceSync(request.responseText);
+    } catch {
+      // The page is printed without it.
+    }
+    return [...parsed.cssRules];
+  }
+}
 
 /** Replaces an element's attributes with the harmless ones of another. */
 export function copyAttributes(from: Element & Partial<ElementCSSInlineStyle>, to: Element): void {
@@ -61,6 +90,7 @@ export class PaperCopy {
     const from = node as Element;
     if (node.nodeType !== Node.ELEMENT_NODE || LEFT_OUT.test(from.localName)) return [];
     if (is(from, 'iframe')) return [this.#ofFrame(from)];
+    if (is(from, 'img') && from.naturalWidth > 0) return [copyImage(from)];
     // The parser allows names that this method would refuse, or take for a prefix and a name.
     const name = /^[a-z][\w-]*$/i.test(from.localName) ? from.localName : 'span';
     const to = document.createElementNS(from.namespaceURI, name);
@@ -94,16 +124,9 @@ export class PaperCopy {
   #textsOf(sheet: CSSStyleSheet, page: Document, within = (css: string) => css): string[] {
     const media = sheet.media.mediaText || 'all';
     const wrapped = (css: string): string => within(`@media ${media} { ${css} }`);
-    let rules: (CSSRule &
-      Partial<
-        Pick<CSSImportRule, 'styleSheet' | 'layerName' | 'media'> & Pick<CSSFontFaceRule, 'style'>
-      >)[];
-    try {
-      rules = [...sheet.cssRules];
-    } catch {
-      // Scripts cannot read a sheet from a CDN, but the browser has it in its cache.
-      return hasLoaded(sheet) ? [`@import ${JSON.stringify(sheet.href)} ${media};`] : [];
-    }
+    const rules: Rule[] | undefined = rulesOf(sheet, page);
+    // The browser has it in its cache.
+    if (rules === undefined) return [`@import ${JSON.stringify(sheet.href)} ${media};`];
     const [imported, own]: [string[], string[]] = [[], []];
     for (const { cssText, styleSheet, layerName, style, media: condition } of rules) {
       if (styleSheet) {
@@ -121,6 +144,8 @@ export class PaperCopy {
   }
 
   #addFont(rule: CSSFontFaceRule['style'], base: string, { defaultView, fonts }: Document): void {
+    // Firefox does not wait for it, and would print no text.
+    if ('mozInnerScreenX' in window) return;
     const value = (name: string, usual = 'normal'): string => rule.getPropertyValue(name) || usual;
     const unquoted = (name: string): string => name.replaceAll('"', '');
     const keyOf = ({ family, weight, style, unicodeRange }: FontFace): string =>
@@ -130,7 +155,6 @@ export class PaperCopy {
       (_all, url: string) => `url("${URL.parse(url, base)?.href}")`,
     );
     const font = new (defaultView ?? window).FontFace(unquoted(value('font-family')), source, {
-      // Firefox does not wait for it, and would print no text.
       display: 'swap',
       weight: value('font-weight'),
       style: value('font-style'),
@@ -166,17 +190,18 @@ function copyState(from: Element, to: Element): void {
   else if (is(from, 'option')) to.toggleAttribute('selected', from.selected);
   else if (is(from, 'canvas') && is(to, 'canvas') && from.width * from.height > 0)
     to.getContext('2d')?.drawImage(from, 0, 0);
-  else if (is(from, 'img') && is(to, 'img') && from.naturalWidth > 0) to.src = pixelsOf(from);
 }
 
-function pixelsOf(image: HTMLImageElement): string {
-  const { naturalWidth: width, naturalHeight: height, currentSrc } = image;
-  const canvas = Object.assign(document.createElement('canvas'), { width, height });
+function copyImage(image: HTMLImageElement): HTMLElement {
+  const { naturalWidth: width, naturalHeight: height } = image;
+  const [canvas, copy] = [document.createElement('canvas'), new Image()];
+  for (const each of [canvas, copy]) copyAttributes(image, each);
+  Object.assign(canvas, { width, height }).getContext('2d')?.drawImage(image, 0, 0, width, height);
   try {
-    canvas.getContext('2d')?.drawImage(image, 0, 0, width, height);
-    return canvas.toDataURL();
+    return Object.assign(copy, { src: canvas.toDataURL() });
   } catch {
-    // Scripts cannot read an image of another site.
-    return currentSrc;
+    // Scripts can only draw an image of another origin. The rules for `img` do not apply to a canvas.
+    Object.assign(canvas.style, { width: `${image.width || width}px`, maxWidth: '100%' });
+    return canvas;
   }
 }

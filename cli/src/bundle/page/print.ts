@@ -13,7 +13,7 @@ const ownRoot = document.importNode(root);
 /** The first layer's important rules outweigh all of the site's. */
 const SWITCH = `@layer {
   @media print { :root > body:last-of-type { display: none !important } }
-  @media screen { :root > body:first-of-type { display: none !important } }
+  @media screen { :root > body:first-of-type { position: fixed !important; scale: 0 !important } }
 }`;
 
 let removeCopy: (() => void) | undefined;
@@ -58,6 +58,8 @@ function showCopy(): void {
   copyAttributes(page.documentElement, root);
   ownBody.before(...added);
   for (const font of copy.fonts) document.fonts.add(font);
+  // Firefox prints the text of a field only if that has had a layout.
+  root.getBoundingClientRect();
   removeCopy = () => {
     removeCopy = undefined;
     for (const node of added) node.remove();

@@ -18,19 +18,20 @@ const GROWTH_MS = 3000;
 export function keepPosition(position: Position | undefined): void {
   try {
     if (position) sessionStorage.setItem(KEY, JSON.stringify(position));
+    else sessionStorage.removeItem(KEY);
   } catch {
     // The application has used up the quota.
   }
 }
 
 /** Returns the kept position, if a reload or the history has led here. */
-export function takePosition(): Position | undefined {
-  const text = sessionStorage.getItem(KEY);
-  sessionStorage.removeItem(KEY);
+export function keptPosition(): Position | undefined {
   const [entry] = performance.getEntriesByType('navigation');
   const isReturn = entry && 'type' in entry && entry.type !== 'navigate';
+  // The first access to the storage blocks, which an ordinary visit is spared.
+  const text = isReturn ? sessionStorage.getItem(KEY) : null;
   // cast: `keepPosition` has written it.
-  return isReturn && text !== null ? (JSON.parse(text) as Position) : undefined;
+  return text === null ? undefined : (JSON.parse(text) as Position);
 }
 
 /** Scrolls a loading page to a position while it grows, until the visitor or its scripts take over. */
