@@ -45,6 +45,7 @@ const responses = {
     '<iframe sandbox=allow-scripts src=mail></iframe><script>onmessage = ({ data }) => (early = data)</script>',
   ),
   '/no-scripts': html('<embed src=/a.svg>', policy("script-src 'none'")),
+  '/only-title': canned('text/html', '<title>A</title>'),
   '/mail': canned('text/html; charset=iso-8859-1', MAIL),
   '/mail-without-images': canned('text/html; charset=iso-8859-1', MAIL, policy('img-src data:')),
   '/mail-without-scripts': html(MAIL, policy("script-src 'none'")),
@@ -186,6 +187,11 @@ test("a written frame's own observer gets elements of its own classes", async ()
     .observe(document.body, { childList: true }); document.body.innerHTML = '<p>'`;
   await run(`frames[0].eval(${JSON.stringify(observe)})`);
   await sees('frames[0].isOwn', true);
+});
+
+test('a page with only a title has the same hooks', async () => {
+  await showFrame(page, `${url}only-title`);
+  await sees('navigator.serviceWorker.getRegistrations().then((all) => all.length)', 0);
 });
 
 test('document.open opens a window of the node', async () => {
