@@ -67,6 +67,8 @@ export { decodeSnapshot } from './server/snapshot-file.ts';
 
 export { fragmentOf, PAGE_EVENT, pathWithin, setHomePage } from './service-worker/home-pages.ts';
 export { reloadPages } from './service-worker/reload.ts';
+export { linkBelowSite } from './service-worker/root-paths.ts';
+export { warn, watchWarnings } from './service-worker/warnings.ts';
 
 export type { FileSource } from './sim/disk/on-demand.ts';
 export { formatDuration } from './sim/duration.ts';
@@ -122,6 +124,7 @@ export {
   type Ordered,
 } from './stack/order.ts';
 export { asPackage, importServer, load, type FoundPackage } from './stack/packages.ts';
+export { withoutClusterSite } from './stack/job-inputs.ts';
 export { pack, unpack } from './stack/packing.ts';
 export {
   descriptionFor,

@@ -7,6 +7,7 @@ import {
   pack,
   pathOptions,
   serverError,
+  withoutClusterSite,
   type Cluster,
   type JsonFile,
   type Loaded,
@@ -61,14 +62,17 @@ export async function bundle(
   const site = new SiteFiles();
   const inputs = new Inputs();
   const scripts = addScripts(site, loaded.plan);
-  const serviceWorkerSize = addServiceWorker(site);
+  const serviceWorker = addServiceWorker(site);
   const packages = await readPackages(site, inputs, loaded);
   await readArchives(inputs, loaded);
   // Before the setup jobs, which such a library may be about to fail. Other commands need not load the parsers.
   const { libraryWarnings } = await import('./python-libraries.ts');
   for (const warning of await libraryWarnings(loaded)) report(warning);
   const prepared = await runSetup(loaded);
-  const { isWorthRecording } = inputs;
+  // Only a start shows whether Python accepts `preload`.
+  const isWorthRecording =
+    inputs.isWorthRecording ||
+    prepared.nodes.some(({ server }) => server?.options['preload'] !== undefined);
   const unrecorded = isWorthRecording
     ? await recordStart({ ...loaded.plan, nodes: prepared.nodes }, packages, inputs)
     : undefined;
@@ -100,6 +104,7 @@ export async function bundle(
     contents: site.addDownload(Buffer.from(JSON.stringify(contents))),
     parts: site.parts,
     downloads: site.downloads,
+    serviceWorker: serviceWorker.part,
   };
   const values: Record<string, string> = {
     title: asText(title),
@@ -119,7 +124,7 @@ export async function bundle(
   await setImmediate();
   await setImmediate();
   writeSite(directory, site.all);
-  const first = sizeOf([...site.parts, scripts.part]) + serviceWorkerSize + page.length;
+  const first = sizeOf([...site.parts, scripts.part]) + serviceWorker.size + page.length;
   const later = sizeOf(contents.deferred);
   const more = later < 50_000 ? '' : `, and ${megabytes(later)} that are downloaded on demand`;
   await printLines([
@@ -173,6 +178,7 @@ function digestOfSetup(nodes: readonly NodePlan[], inputs: Inputs): string {
   const jobs = pack(
     nodes
       .filter(({ setup }) => setup)
+      .map((job) => ({ ...job, description: withoutClusterSite(job.description) }))
       .map((job) => mapArchives(job, (path) => inputs.digestOf(path))),
     (bytes) => (files.push(bytes), bytes.length),
   );

@@ -5,17 +5,21 @@
  */
 import { RealHost } from '../host/real-host.ts';
 import { readDirectory } from '../net/directory/directory.ts';
+import { Aborts, ABORTS_CHANNEL } from './aborts.ts';
 import { Clients } from './clients.ts';
 import { cachedCookies, Cookies } from './cookies.ts';
 import { errorResponse, explain } from './error-page.ts';
 import { exitOf, exitPage } from './exit-page.ts';
 import { Gateway, GatewayError } from './gateway.ts';
 import { fragmentOf, homePageOf } from './home-pages.ts';
+import { HOST_PATH, hostLinkOf, unlessMissing, type HostLinks } from './host-links.ts';
 import { askLastEventId, type Client } from './last-event-id.ts';
 import { networksOf } from './networks.ts';
+import { preludeFor, withPrelude } from './prelude.ts';
 import { answerReload, type WindowClient } from './reload.ts';
 import { ReplayGuard } from './replays.ts';
-import { CookieCopies, ownerOf, type CookieUpdate } from './script-cookies.ts';
+import { Routes } from './routes.ts';
+import { CookieCopies, GREETING, ownerOf, type CookieUpdate } from './script-cookies.ts';
 import { Session } from './session.ts';
 import { isForeignForm, scriptsLocks, siteAt, urlOf, type Site } from './sites.ts';
 import { answerHandshake, clientScript } from './web-socket/helper.ts';
@@ -57,6 +61,9 @@ interface FetchEvent extends ExtendableEvent {
 /** The bundle of `in-page/main.ts`; `release/bundling/service-worker.mjs` defines it. */
 declare const PAGE_SCRIPT: string;
 
+/** That of `in-page/worker-main.ts`: a function of the site's place, on one line. */
+declare const WORKER_SCRIPT: string;
+
 /**
  * How long a response extends its event. Chromium stops a worker whose event lasts five minutes, but
  * otherwise lets it run while a body is streaming. Firefox relies on the messages of `page/site.ts`.
@@ -75,15 +82,22 @@ const session = new Session(async () =>
 
 const replays = new ReplayGuard(scope);
 
+const prelude = preludeFor(scope);
+
 const gateway = new Gateway({
   host,
   scope,
   cookies: new Cookies({ persistent: cachedCookies, session: session.store }),
-  pageScript: PAGE_SCRIPT,
+  pageScript: prelude + PAGE_SCRIPT,
   workerUrl: location.origin + location.pathname,
   join: networksOf(host),
   mayRunScripts,
+  isBundled,
 });
+
+async function isBundled(site: Site): Promise<boolean> {
+  return (await homePageOf(urlOf(scope, site))) !== undefined;
+}
 
 async function mayRunScripts(site: Site): Promise<boolean> {
   const { held = [] } = await navigator.locks.query();
@@ -109,29 +123,59 @@ const pages = (): Promise<readonly (Client & WindowClient)[]> =>
 
 const copies = new CookieCopies(pages);
 
+const routes = new Routes(scope, pages());
+
+const aborts = new Aborts();
+new BroadcastChannel(ABORTS_CHANNEL).onmessage = ({ data }) =>
+  aborts.controllerOf(String(data)).abort();
+
+/** The web host's URLs that servers have written. */
+const hostLinks = new Set<string>();
+
+function tellHostLinks(page: Client | null): void {
+  if (hostLinks.size > 0) page?.postMessage({ hostLinks: [...hostLinks] } satisfies HostLinks, []);
+}
+
+async function onhostlinks(urls: string[]): Promise<void> {
+  if (urls.every((url) => hostLinks.has(url))) return;
+  for (const url of urls) hostLinks.add(url);
+  (await pages()).forEach(tellHostLinks);
+}
+
 async function respond(event: FetchEvent, site: Site, path: string): Promise<Response> {
   const { request, clientId } = event;
   const deadline = Date.now() + MAX_EVENT_MS;
   if (request.mode === 'navigate') event.waitUntil(session.recordPages(event.resultingClientId));
-  const controller = new AbortController();
+  if (request.destination.endsWith('worker'))
+    clients.expectWorker(event.resultingClientId, request.url);
+  routes.add(site);
+  const controller = aborts.controllerOf(request.url);
   let unwatch: (() => void) | undefined;
   try {
     // What a page sends with `keepalive` is to outlast it.
     const isForPage = request.mode !== 'navigate' && !request.keepalive;
     clients.abortOrphans(isForPage ? clientId : '');
-    const client = await clients.find(clientId);
+    const client = await clients.senderOf(clientId, request);
     if (isForPage && client !== undefined) unwatch = clients.watch(clientId, controller);
     const isScript = request.mode !== 'navigate' && request.destination === '';
     const context = {
       streaming: () => extend(event, deadline),
       signal: controller.signal,
-      client: siteAt(scope, client?.url ?? '')?.site,
+      clientUrl: client?.url,
+      // Only `fetch` and `XMLHttpRequest` report an abort.
+      mayBeAbandoned: !isScript || request.headers.get('accept') === 'text/event-stream',
+      onhostlinks,
       lastEventId: client && (await askLastEventId(client, request)),
       oncookies: (update: CookieUpdate) => copies.announce(update, isScript ? clientId : ''),
       assignments:
         request.mode === 'navigate' ? await copies.assignments(ownerOf(urlOf(scope, site))) : [],
     };
-    return await replays.once(request, clientId, () => gateway.fetch(site, path, request, context));
+    const first = `${WORKER_SCRIPT}(${JSON.stringify({ scope, siteUrl: urlOf(scope, site) })});`;
+    return await withPrelude(
+      prelude + first,
+      request,
+      await replays.once(request, clientId, () => gateway.fetch(site, path, request, context)),
+    );
   } catch (error) {
     if (!(error instanceof GatewayError)) throw error;
     const directory = await readDirectory(host.locks(), site.network);
@@ -145,15 +189,27 @@ async function respond(event: FetchEvent, site: Site, path: string): Promise<Res
 async function navigate(event: FetchEvent, site: Site, path: string): Promise<Response> {
   const { request } = event;
   const siteUrl = urlOf(scope, site);
-  if (request.destination === 'document' && request.method === 'GET') {
+  const isTab = request.destination === 'document' && request.method === 'GET';
+  if (isTab && path.startsWith(`/${HOST_PATH}/`) && (await isBundled(site))) {
+    const url = location.origin + path.slice(1 + HOST_PATH.length) + new URL(request.url).hash;
+    return Response.redirect(await unlessMissing({ scope, siteUrl }, url));
+  }
+  if (isTab) {
     const home = await homePageOf(siteUrl);
     // An open home page allows scripts. Without one, nothing would start the servers for this bookmark.
     if (home !== undefined && !(await mayRunScripts(site)))
       return Response.redirect(home + fragmentOf(path + new URL(request.url).hash));
   }
   const response = await respond(event, site, path);
+  const target = response.headers.get('location') ?? '';
+  if (
+    target.startsWith(`${location.origin}/`) &&
+    !target.startsWith(scope) &&
+    (await isBundled(site))
+  )
+    response.headers.set('location', await unlessMissing({ scope, siteUrl }, target));
   const exit = exitOf(request, response);
-  return exit && (await homePageOf(siteUrl)) !== undefined ? exitPage(exit) : response;
+  return exit && (await isBundled(site)) ? exitPage(exit) : response;
 }
 
 /** Answers a request for a URL below the scope. */
@@ -182,28 +238,28 @@ function answer(event: FetchEvent): Promise<Response> {
   return Promise.resolve(Response.redirect(url, 308));
 }
 
-/** For a frame with `srcdoc`. It has no URL, and the referrer of what its style sheets load is a root path. */
-const lastSites = new WeakMap<Client, Site>();
-
 /**
- * Answers what a site's page asks its own server for by an absolute path, such as `/style.css`: in the
- * browser that is outside the site.
+ * Answers what a site's page asks its own server for by a root path, such as `/style.css`, or by that server's
+ * address: in the browser both are outside the site.
  */
 async function answerClient(event: FetchEvent): Promise<Response> {
   const { request, clientId } = event;
-  const client = await clients.find(clientId);
-  const found = siteAt(scope, client?.url ?? '') ?? siteAt(scope, request.referrer);
-  const site = found?.site ?? (client && lastSites.get(client));
-  if (site === undefined) return fetch(request);
-  if (client !== undefined) lastSites.set(client, site);
-  const { pathname, search } = new URL(request.url);
-  return respond(event, site, pathname + search);
+  const found = await routes.find(await clients.senderOf(clientId, request), request);
+  if (found?.path === undefined) return fetch(request);
+  const response = await respond(event, found.site, found.path);
+  // A root path has the same URL as a file of the web host, so the server comes first.
+  const isOfHost = request.destination !== '' && hostLinks.has(hostLinkOf(request.url));
+  if (!isOfHost || response.status !== 404) return response;
+  await response.body?.cancel();
+  return fetch(request);
 }
 
 worker.addEventListener('install', (event) => event.waitUntil(worker.skipWaiting()));
 worker.addEventListener('activate', (event) => event.waitUntil(worker.clients.claim()));
 worker.addEventListener('message', (event) => {
   copies.receive(event.source?.id ?? '', event.data);
+  if (typeof event.data === 'string' && event.data.startsWith(GREETING))
+    tellHostLinks(event.source);
   event.waitUntil(answerHandshake({ scope, gateway, copies }, event));
   event.waitUntil(answerReload(host, scope, pages, event.data));
   // Pages also send messages to keep the worker running.
@@ -213,5 +269,6 @@ worker.addEventListener('fetch', (event) => {
   const { url } = event.request;
   if (url === scope + CLIENT_PATH) event.respondWith(Promise.resolve(clientScript()));
   else if (url.startsWith(scope)) event.respondWith(answer(event));
-  else if (new URL(url).origin === location.origin) event.respondWith(answerClient(event));
+  else if (new URL(url).origin === location.origin || routes.mayBeOwn(url))
+    event.respondWith(answerClient(event));
 });

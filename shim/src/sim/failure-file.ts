@@ -46,6 +46,7 @@ const duration: Reader<number> = (value) => {
 const { args, env, ip, domain, policy, httpPort, maxInstances, requestsPerInstance } = nodeFields;
 
 const sharedFields = {
+  clusterSite: nodeFields.clusterSite,
   args,
   env,
   ip,

@@ -125,6 +125,7 @@ export class Machine implements SimNode {
     return Stack.create({
       host,
       domain: options.domain,
+      clusterSite: options.clusterSite,
       policy: options.policy,
       loopback: new LoopbackServers(options.exposeLoopback),
       network: this.run.setup.network,

@@ -340,11 +340,11 @@ export class WorkerNode {
     tell: (message: string) => void,
     faults?: FaultyParts,
   ): Promise<Stack> {
-    const { network, name, ip, domain, policy, gateway, connect = [] } = node;
+    const { network, name, ip, domain, clusterSite, policy, gateway, connect = [] } = node;
     const { carrier, locks } = await reaching;
     const stack = await Stack.create({
       host: this.#host,
-      ...{ network, name, ip, domain, policy, tunnel },
+      ...{ network, name, ip, domain, clusterSite, policy, tunnel },
       loopback: new LoopbackServers(node.exposeLoopback, tell),
       outside: gateway === undefined ? undefined : { gateway, connect },
       carrier: faults?.carrier ?? carrier,

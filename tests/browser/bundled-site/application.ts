@@ -17,6 +17,8 @@ const source = join(import.meta.dirname, 'canned-server.c');
 mkdirSync(at('responses'));
 mkdirSync(at('www/to-host'), { recursive: true });
 writeFileSync(at('www/to-host/index.html'), '<title>Host</title>');
+mkdirSync(at('www/docs'));
+writeFileSync(at('www/docs/index.html'), '<title>Docs</title>');
 execFileSync('cc', ['-pthread', source, '-o', at('server')]);
 execFileSync('node', [tool, 'cc', '-O1', '-pthread', source, '-o', at('server.wasm')]);
 const server = spawn(at('server'), ['127.0.0.1', '0', at('responses')]);
@@ -64,11 +66,37 @@ const responses = {
     '<script defer src="/script.js"></script>',
     'Content-Security-Policy: frame-src https://video.example',
   ),
+  long: page(`<title>Long</title><link rel="stylesheet" href="/paper.css"><nav>Menu</nav>
+    <img src="/image.svg" onload="top.loads = (top.loads ?? 0) + 1">${'<p>A row'.repeat(200)}<h1 id="end">End</h1>`),
+  paper: response(
+    'text/css',
+    `:root { scroll-behavior: smooth } body > p { height: 2rem; margin: 0; background: url(/image.svg) }
+    nav { height: 3000px } @page { size: A5 } @media print { nav, plaintext { display: none } h1 { break-before: page } }`,
+  ),
+  framed: response('text/html', '<title>Framed</title><p>'),
+  login: page('<input hidden autofocus><input id="user" autofocus>'),
+  worker: response(
+    'text/javascript',
+    `/* A comment. */ 'use strict';
+    indexedDB.open(name).onsuccess = async () => {
+      const file = await (await navigator.storage.getDirectory()).getFileHandle(name, { create: true });
+      self.held = await file.createSyncAccessHandle();
+      postMessage((function () { return this === undefined })());
+    }`,
+  ),
+  importer: response('text/javascript', 'import "/worker.js"'),
   text: response('text/plain', '$'),
   'to-text': redirect('/text.txt'),
   'to-outside': redirect(`${outsideUrl}redirected`),
   'to-image': redirect(`${outsideUrl}image.svg`),
   'to-host': redirect(`${publicUrl}to-host/`),
+  'to-docs': redirect(`${publicUrl}docs/`),
+  'to-stored': redirect(`${publicUrl}two`),
+  'host-link': page(`<a href="${publicUrl}docs/">a</a>`),
+  'scriptless-link': page(
+    `<a href="${publicUrl}docs/">a</a>`,
+    "Content-Security-Policy: script-src 'none'",
+  ),
   missing: response('text/html', 'missing').replace('200 OK', '404 Not Found'),
   table: response('text/csv', 'a,b'),
   named: response('text/csv', 'c,d', 'Content-Disposition: attachment; filename="by server.csv"'),

@@ -1,6 +1,11 @@
 /** The frame with the site. The tab's address and title follow it, and it follows the address. */
-import { fragmentOf, PAGE_EVENT, pathWithin } from '../../../../shim/src/tool.ts';
+import { fragmentOf, linkBelowSite, PAGE_EVENT, pathWithin } from '../../../../shim/src/tool.ts';
+import { watchChanges } from './changes.ts';
+import { autofocus } from './focus.ts';
 import { openOutside } from './outside.ts';
+import { watchSheets } from './paper-copy.ts';
+import { printByKey } from './print.ts';
+import { keepPosition, restorePosition, keptPosition, type Position } from './scroll.ts';
 import { find } from './view.ts';
 
 /** What the tab's history entry keeps of the site's, for a reload. */
@@ -8,6 +13,9 @@ interface Kept {
   readonly path?: string;
   readonly state?: unknown;
 }
+
+/** How long a page may take to unload, in milliseconds. It can ask the visitor, who can refuse. */
+const UNLOAD_MS = 5000;
 
 const ownTitle = document.title;
 const input = find('#address input', HTMLInputElement);
@@ -24,6 +32,11 @@ function noteTraversal(): void {
 noteTraversal();
 element.addEventListener('load', noteTraversal);
 
+function isRedirected(page: Document): boolean {
+  const [entry] = page.defaultView?.performance.getEntriesByType('navigation') ?? [];
+  return entry !== undefined && 'redirectCount' in entry && entry.redirectCount !== 0;
+}
+
 /** Shows the pages of one site. It fires `loadstart` and `load`. */
 export class SiteFrame extends EventTarget {
   readonly #site: string;
@@ -32,6 +45,10 @@ export class SiteFrame extends EventTarget {
   readonly #known = new WeakSet<Document>();
   // cast: `#follow` has written it.
   #kept = history.state as Kept | null;
+  /** The latest document with backtab's script. */
+  #scripted: Document | null = null;
+  /** Where the page that is being loaded again was scrolled to. */
+  #position = keptPosition();
   #isOpen = false;
   /** Whether the site's page is being loaded in place of one of the web host. */
   #isRecovering = false;
@@ -46,8 +63,12 @@ export class SiteFrame extends EventTarget {
     const path = this.#pathOf(traversedTo);
     if (path !== undefined) this.#showAddress(path);
     element.removeEventListener('load', noteTraversal);
-    element.addEventListener(PAGE_EVENT, () => this.#adopt());
+    element.addEventListener(PAGE_EVENT, () => {
+      this.#scripted = element.contentDocument;
+      this.#adopt();
+    });
     element.addEventListener('load', () => this.#onload());
+    addEventListener('pagehide', () => keepPosition(this.#position ?? this.#currentPosition()));
     addEventListener('hashchange', () => {
       // The back button may be moving the frame too.
       if (!this.#isOpen || this.#leaving?.navigationType === 'traverse') return;
@@ -64,15 +85,21 @@ export class SiteFrame extends EventTarget {
 
   /** Loads the page that the tab's address names. */
   open(): void {
+    this.#position ??= this.#currentPosition();
     this.#isOpen = true;
     this.#load(this.#wantedPath(), 'replace');
   }
 
-  /** Removes the page. */
-  close(): void {
-    if (this.#isOpen) this.#window.location.replace('about:blank');
+  /** Removes the page, and resolves when its scripts have ended. */
+  async close(): Promise<void> {
+    if (!this.#isOpen) return;
+    this.#window.location.replace('about:blank');
     this.#isOpen = false;
     document.title = ownTitle;
+    await new Promise((resolve) => {
+      element.addEventListener('load', resolve, { once: true });
+      setTimeout(resolve, UNLOAD_MS);
+    });
   }
 
   /** Goes to a path, by default that of the first page. */
@@ -98,6 +125,13 @@ export class SiteFrame extends EventTarget {
     return this.#pathOf(element.contentDocument?.URL);
   }
 
+  #currentPosition(): Position | undefined {
+    const path = this.#isOpen ? this.#currentPath() : undefined;
+    if (path === undefined || this.#window.history.scrollRestoration === 'manual') return undefined;
+    const { scrollX: left, scrollY: top } = this.#window;
+    return left !== 0 || top !== 0 ? { path, left, top } : undefined;
+  }
+
   #pathOf(url = ''): string | undefined {
     if (url.startsWith(this.#site)) return pathWithin(url.slice(this.#site.length - 1));
     // A single-page app has that path as its address.
@@ -118,9 +152,12 @@ export class SiteFrame extends EventTarget {
 
   #load(path: string, how: 'assign' | 'replace'): void {
     const isJump = this.#isJump(path);
-    // Only these two can be used while the frame has a page of another origin.
-    if (how === 'replace') this.#window.location.replace(this.#urlOf(path));
-    else this.#window.location.href = this.#urlOf(path);
+    // A jump to the current fragment would lose the scroll position.
+    if (!isJump || path !== this.#currentPath()) {
+      // Only these two can be used while the frame has a page of another origin.
+      if (how === 'replace') this.#window.location.replace(this.#urlOf(path));
+      else this.#window.location.href = this.#urlOf(path);
+    }
     if (isJump) this.#window.location.reload();
     input.value = path;
     this.dispatchEvent(new Event('loadstart'));
@@ -129,8 +166,9 @@ export class SiteFrame extends EventTarget {
   #onload(): void {
     const page = element.contentDocument;
     if (!this.#isOpen || page?.URL === 'about:blank') return;
-    // A history entry with a root path has brought a page of the web host. Twice in a row, the site redirects there.
-    const isOfHost = page !== null && !this.#known.has(page) && this.#isRootPath(page.URL);
+    // A history entry with a root path has brought a page of the web host, unless the site has redirected there.
+    const isOfHost =
+      page !== null && !this.#known.has(page) && this.#isRootPath(page.URL) && !isRedirected(page);
     this.#isRecovering = isOfHost && !this.#isRecovering;
     if (this.#isRecovering) {
       this.#load(this.#currentPath() ?? this.#firstPath, 'replace');
@@ -154,8 +192,13 @@ export class SiteFrame extends EventTarget {
       else if (kept?.state && kept.path === this.#currentPath())
         inner.history.replaceState(kept.state, '');
       this.#leaving = undefined;
-      const changes = { childList: true, characterData: true, subtree: true };
-      new MutationObserver(() => this.#showTitle()).observe(page, changes);
+      if (this.#position && this.#position.path === this.#currentPath())
+        restorePosition(inner, this.#position);
+      this.#position = undefined;
+      autofocus(page);
+      printByKey(inner);
+      watchSheets(page, this.#site);
+      watchChanges(page, () => this.#showTitle());
       if ('navigation' in window) {
         inner.navigation.addEventListener('currententrychange', () => {
           if (this.#leaving?.destination.sameDocument) this.#leaving = undefined;
@@ -178,12 +221,29 @@ export class SiteFrame extends EventTarget {
   readonly #onnavigate = (event: NavigateEvent): void => {
     if (event.defaultPrevented) return;
     const { url, sameDocument } = event.destination;
+    const place = { scope: new URL('../..', this.#site).href, siteUrl: this.#site };
+    const onNode = linkBelowSite(place, url);
     const isOutside = /^https?:/.test(url) && !url.startsWith(`${location.origin}/`);
-    if (isOutside && event.cancelable) {
+    if (isOutside && onNode !== url) {
+      // This is the server's own address, which backtab's script handles. An SVG image, for example, has none.
+      if (element.contentDocument === this.#scripted && event.formData === null) return;
+      event.preventDefault();
+      if (event.formData === null) setTimeout(() => this.#window.location.assign(onNode));
+    } else if ((isOutside || this.#isHostLink(event)) && event.cancelable) {
       event.preventDefault();
       openOutside(event);
     } else if (!sameDocument || event.navigationType === 'traverse') this.#leaving = event;
   };
+
+  /** Whether a page without backtab's script follows a link to the web host. */
+  #isHostLink({ destination: { url, sameDocument }, sourceElement: link }: NavigateEvent): boolean {
+    if (!link || link.ownerDocument === this.#scripted || sameDocument || !this.#isRootPath(url))
+      return false;
+    return (
+      /^(https?:)?\/\//i.test(link.getAttribute('href') ?? '') ||
+      this.#isRootPath(link.ownerDocument.URL)
+    );
+  }
 
   #follow(): void {
     if (!this.#isOpen) return;

@@ -9,10 +9,12 @@ import {
 } from '../../../../shim/src/tool.ts';
 import { messageOf } from '../../../../builder/errors.ts';
 import { home, loadBundle } from './bundle.ts';
+import { recoverRegistration } from './recovery.ts';
 import { withRetries } from './retries.ts';
 import { DOWNLOAD_SHARE, fail, Session } from './session.ts';
 import { setFirstPath, showProgress, showSite, siteLoaded } from './stage.ts';
 import { arrange, say } from './view.ts';
+import { updateWorker } from './worker-update.ts';
 
 export { downloadedUrl } from './bundle.ts';
 
@@ -25,11 +27,13 @@ async function siteUrl({ open, hostname, network: name }: Plan): Promise<string 
   // The browser reports a failed download of the service worker's script as a TypeError.
   const attemptsFor = (error: unknown): number | undefined =>
     error instanceof Error && error.cause instanceof TypeError ? undefined : 1;
+  const updated = open && updateWorker();
   const url =
     open &&
     (await withRetries(() => network(name).url(open.host, open.port, options), attemptsFor));
   // Full storage must not make the site unusable.
   if (url) await setHomePage(url, location.origin + location.pathname).catch(() => undefined);
+  await updated;
   return url;
 }
 
@@ -90,7 +94,10 @@ async function main(): Promise<void> {
   setFirstPath(plan.open?.path);
   const site = siteUrl(plan);
   // Its users report a failure.
-  site.catch(() => undefined);
+  site.then(
+    (url) => url && recoverRegistration(url, () => siteUrl(plan)),
+    () => undefined,
+  );
   await waitForTurn(plan, site);
   if (plan.open) bundle.keepCode(site, siteLoaded());
   await new Session(bundle, site).start();

@@ -6,6 +6,7 @@ import {
   prepareServers,
   RunningStack,
   summaryOf,
+  watchWarnings,
   type Plan,
 } from '../../../../shim/src/tool.ts';
 import { messageOf } from '../../../../builder/errors.ts';
@@ -14,6 +15,7 @@ import { withoutSetup } from '../without-setup.ts';
 import type { Bundle, EditableFile } from './bundle.ts';
 import { FilesPanel } from './files-panel.ts';
 import { closeSite, reloadSite, showProgress, showSite, siteLoaded } from './stage.ts';
+import { deleteCreated } from './storage/created.ts';
 import { Stored } from './stored.ts';
 import { upgradeOr } from './version.ts';
 import { find, NodeView, say } from './view.ts';
@@ -29,6 +31,10 @@ const HEAD_START_MS = 5000;
 
 /** What a node prints when a read from an image fails. Its program gets EIO, and may keep running. */
 const READ_FAILURE = 'backtab: cannot read from ';
+
+const RESET_QUESTION = `Delete this application's data in this browser?
+
+That includes the servers' files, your edits, and the storage that its pages have created. Cookies stay, and so do older storage and the data of other sites.`;
 
 const resetButton = find('#reset', HTMLButtonElement);
 
@@ -48,6 +54,8 @@ export class Session {
   readonly #stored: Stored;
   readonly #files: FilesPanel;
   #run: Run | undefined;
+  /** The log of the node that serves the site. */
+  #siteLog: NodeView | undefined;
   /** Fires `NODE` when that node has started or ended. */
   readonly #settled = new EventTarget();
 
@@ -57,8 +65,13 @@ export class Session {
     this.#site = site;
     this.#stored = new Stored(bundle.planWith({}).network);
     this.#files = new FilesPanel(bundle.editable, (texts) => this.#save(texts));
+    site.then(
+      (url) => url && watchWarnings(url, (line) => this.#siteLog?.printOnce(line)),
+      // `start` reports it.
+      () => undefined,
+    );
     resetButton.onclick = () => {
-      if (!confirm('Delete all data that this application has stored in this browser?')) return;
+      if (!confirm(RESET_QUESTION)) return;
       this.#startAnew(true).catch(fail);
     };
   }
@@ -108,6 +121,7 @@ export class Session {
     );
     advance();
     const front = plan.open && nodeAt(plan.nodes, plan.open.host);
+    this.#siteLog = front && views.get(front.name);
     const loaded = siteLoaded();
     const stack = await RunningStack.start(plan, this.#bundle.packages, {
       beforeStart: async (node) => {
@@ -143,11 +157,14 @@ export class Session {
     this.#run = undefined;
     resetButton.disabled = true;
     say('problem');
-    closeSite(!isReset);
+    const closed = closeSite(!isReset);
     showProgress(isReset ? 'Resetting' : 'Restarting');
     try {
       await stack?.killAll();
       if (isReset) await this.#stored.delete();
+      // A page may store a draft while it unloads.
+      await closed;
+      if (isReset) await deleteCreated();
     } finally {
       resetButton.disabled = false;
     }

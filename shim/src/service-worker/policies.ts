@@ -1,0 +1,43 @@
+/**
+ * Mixed content and a Content-Security-Policy block a request before a service worker sees it. These changes
+ * let the requests for a server's own address get that far.
+ */
+import { isFirefox } from './link-kinds.ts';
+import { inOrigin, ownHosts, type Place } from './root-paths.ts';
+
+/** The directives for requests that the service worker receives. */
+const ROUTED = /^\s*(default|connect|font|img|media|script|style)-src(-elem)?\s/i;
+
+/** The sources of frames that cannot be a loopback address, with the names that development servers have. */
+const ELSEWHERE = "'self' https: blob: data: http://*.localhost:* http://*.test:*";
+
+/**
+ * The loads that pass the service worker by, and that the page's script cannot always redirect in time, may not
+ * use `http:`. A policy cannot forbid a single host, but below HTTPS the others are blocked anyway.
+ */
+export const LOOPBACK_GUARD =
+  `frame-src ${ELSEWHERE} mailto: tel:; object-src ${ELSEWHERE}` +
+  (isFirefox ? `; media-src ${ELSEWHERE}` : '');
+
+/** Makes policies that allow the server, as `'self'` or by its address, allow its other spellings too. */
+export function allowOwnAddress(place: Place, policies: string): string {
+  const [host] = ownHosts(place.siteUrl);
+  const root = new URL('/', place.scope).href;
+  // Firefox checks a request after it has been upgraded.
+  const schemes = root.startsWith('https:') ? ['http', 'https'] : ['http'];
+  const escaped = (url: string): string =>
+    url.replace(/[;,'"]/g, (one) => `%${one.charCodeAt(0).toString(16)}`);
+  // In a `<meta>` element, the semicolon of a character reference does not end a directive.
+  return policies.replace(/(?:&#?\w+;|[^;,])+/g, (directive) =>
+    directive.replace(/(?<=\S\s+)\S+/g, (source) => {
+      if (/^('|&#0*39;|&#x27;|&apos;)self\1$/i.test(source) && ROUTED.test(directive))
+        return [source, ...schemes.map((scheme) => `${scheme}://${host}`)].join(' ');
+      const url = URL.parse(source.includes('://') ? source : `http://${source}`)?.href ?? '';
+      if (!url.startsWith(`http://${host}/`)) return source;
+      const atRoot = inOrigin(place, url);
+      const onNode = escaped(place.siteUrl) + atRoot.slice(root.length);
+      // A report can pass the service worker by.
+      return /^\s*report-uri\s/i.test(directive) ? onNode : `${source} ${atRoot} ${onNode}`;
+    }),
+  );
+}
