@@ -1,6 +1,9 @@
 /**
  * V8 hands a module's optimized code to Chromium's cache only after each megabyte of it. Ballast is an exported
  * function that has no effect and compiles to a megabyte, so calling it makes V8 store all that it has optimized.
+ *
+ * Chromium takes only the first offer, so the ballast that `bundle` adds is called after the site
+ * has loaded.
  */
 import { concatenate } from '../concatenate.ts';
 import { componentSections, readOutline, unlessMalformed } from './component.ts';

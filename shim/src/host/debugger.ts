@@ -1,6 +1,6 @@
 import type { ScheduledThreads } from './scheduler.ts';
 
-/** Follows a simulated node for `backtab sim --debug` (docs/internals/debugger.md). */
+/** Follows a simulated node for `backtab sim --debug` (cli/src/sim/debug/session.ts). */
 export interface Debugger {
   /** Takes the threads of a program that has any. */
   watch?(threads: ScheduledThreads): void;

@@ -1,6 +1,9 @@
 /**
  * Ends a node that never yields. The worker takes a signal in its event loop, and a program in an
  * endless loop keeps that from running.
+ *
+ * A linked kernel catches the signals that it has claimed last. For a shared kernel, see
+ * wasi/processes/signal-tap.ts.
  */
 import { signalBit, type SignalName } from '../common/signals.ts';
 import { type Cancel, type Clock, every } from '../host/clock.ts';

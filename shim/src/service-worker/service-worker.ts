@@ -2,6 +2,10 @@
  * The entry of the service worker that gives nodes URLs: `Network.url` registers it, below its own
  * address at `node/`, and the browser starts it for each request from there, and ends it when it has
  * been idle for a while. Its connections end with it, and are made anew.
+ *
+ * Calls to other processes slow a request down. The worker therefore looks up each page once, reads
+ * the permission for scripts only for pages and workers, and does not extend the fetch event for a
+ * small, complete body.
  */
 import { RealHost } from '../host/real-host.ts';
 import { readDirectory } from '../net/directory/directory.ts';

@@ -1,6 +1,10 @@
 /**
  * Decides at which events faults happen. The pilot run counts the events. Each seed then turns some kinds
  * of faults on ("swarm testing", Groce et al., 2012), and picks how many there are and where.
+ *
+ * A seed may repeat a fault, to hit all copies of a broadcast, or follow it with another, to reach
+ * recovery code. The second is often a crash, because much damage shows only after a restart. Most
+ * bugs need a fault that exceeds a timeout, so durations follow the pilot's timers.
  */
 import type { FaultFamily } from './fault-families.ts';
 import { CHANGE_OF_PEER, planStorm } from './fault-storm.ts';

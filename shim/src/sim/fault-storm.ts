@@ -2,6 +2,8 @@
  * A storm makes faults coincide. Replication hides what one server forgets, and on a fast network no
  * round of a protocol is in flight for as long as a restart takes. So a storm slows the network down, and
  * restarts the servers when each has turned from one peer to another, and may owe something to both.
+ *
+ * Half of the storms come at the start of a run.
  */
 import type { EventCount } from './model.ts';
 import { Random } from './random.ts';

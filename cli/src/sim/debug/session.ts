@@ -1,4 +1,17 @@
-/** `backtab sim --debug`: connects LLDB to the thread that simulates (docs/internals/debugger.md). */
+/**
+ * `backtab sim --debug`: connects LLDB to the thread that simulates.
+ *
+ * The adapter in this folder joins LLDB to V8's inspector, and speaks the GDB remote serial
+ * protocol. It records waiting stacks (node-threads.ts), and translates the addresses of rewritten
+ * code (code-map.ts).
+ *
+ * The tool first runs the seed alone to learn its modules and failure, and warns if the run's hash
+ * differs under the debugger.
+ *
+ * The adapter does not use LLDB's `wasm` process plug-in, which gives all frames one address and
+ * one program counter. Stepping over calls needs the first, and the variables of optimized callers
+ * need the second.
+ */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';

@@ -1,4 +1,9 @@
-/** Calls from a guest to functions of the host, bound by the types that the guest imports. */
+/**
+ * Calls from a guest to functions of the host, bound by the types that the guest imports.
+ *
+ * A host function returns a `Pending` for a wait that the guest can cancel, and a promise for one
+ * that it cannot.
+ */
 import type { FunctionType } from '../component-types.ts';
 import { WitError } from '../errors.ts';
 import { conversionOf } from './host-values.ts';

@@ -4,6 +4,9 @@
  * Exactly one thread is current at a time. It stays current until it blocks or ends, also while JSPI
  * has its stack suspended for another reason, such as a blocking call of WASI 0.2. Control then
  * returns to what resumed it: another thread, or the loop over the run queue.
+ *
+ * The code for WASI 0.2 therefore works unchanged, and no other guest code, not even `realloc`,
+ * runs during a synchronous call.
  */
 import { microtask } from '../../host/microtask.ts';
 import type { TimeSlice } from '../../host/time-slice.ts';

@@ -1,6 +1,17 @@
 /**
  * Where the threads of one node stall in one seed, and for how long. No one setting finds all races,
  * so the seed chooses each of them.
+ *
+ * Some seeds aim at:
+ *
+ * - a thread's first visits, so that hot loops do not crowd out rare paths;
+ * - all threads that run the same code, so that a race with 100 writers is about as easy to find as
+ *   with one;
+ * - the site after an unlock, where another thread may free what this one has looked up;
+ * - one shared write and its readers, for a race with one chance in a loop, mostly within its first
+ *   64 rounds;
+ * - an exit, because threads that `main` does not join would otherwise seldom run;
+ * - a wait for a condition variable, where wake-ups get lost.
  */
 import type { SimNode } from '../model.ts';
 import type { Random } from '../random.ts';
