@@ -518,6 +518,7 @@ suite("a bundle's page", () => {
   test("the logs leave the site 1,024 pixels of a laptop's screen", async () => {
     const tab = await open(demo);
     await tab.shows('GET /');
+    assert.equal(await visible(tab), 'header #address #nodes');
     for (const [width, left] of [
       [1024, 1024],
       [1279, 1279],
