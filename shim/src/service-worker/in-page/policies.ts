@@ -34,7 +34,8 @@ function secureHostsBut(own: string): string {
     .concat('com org net edu gov info biz app dev cloud xyz'.split(' '));
   // A public name is not the visitor's machine.
   if (domains.some((domain) => own.endsWith(`.${domain}`))) return 'https:';
-  return domains.map((domain) => `*.${domain}:*`).join(' ');
+  // A source without a scheme would get `about:` in Firefox.
+  return domains.map((domain) => `https://*.${domain}:*`).join(' ');
 }
 
 /** The policies of a page's header and of its `<meta>` elements. */
