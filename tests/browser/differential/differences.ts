@@ -16,7 +16,7 @@ interface Difference {
 export const differences: Readonly<Record<string, readonly Difference[]>> = {
   Addresses: [{ cases: /^read-(location|link-attribute)\//, aspects: ['shown'] }],
   '`Referer`': [
-    /^(css-(?!filter|clip|relative).*|import|import-map|module-json|turbo|frame-srcdoc)\/absolute/,
+    /^(css-(?!filter|clip|relative).*|import|turbo|frame-srcdoc)\/absolute/,
     /^(css-clip-path|tinymce)\/absolute chromium/,
     /^(frame-fetch\/\w+ chromium|worker-blob\/\w+ firefox|frame-sandbox\/\w+ firefox .* plain)/,
   ].map((cases) => ({ cases, aspects: ['referer'] })),
@@ -27,7 +27,7 @@ export const differences: Readonly<Record<string, readonly Difference[]>> = {
   ],
   Canvas: [{ cases: /^new-image\/absolute firefox/, aspects: ['shown'] }],
   Modules: [
-    { cases: /^module-once\/absolute/, aspects: ['shown', 'referer'] },
+    { cases: /^import-map\/absolute/, aspects: ['shown', 'referer'] },
     { cases: /^worker-module\/absolute firefox/, aspects: ['requests', 'shown'] },
   ],
   'Synchronous `XMLHttpRequest`': [
@@ -38,14 +38,22 @@ export const differences: Readonly<Record<string, readonly Difference[]>> = {
     },
   ],
   'Policy reports': [
-    { cases: /^policy-report\/\w+ firefox/, aspects: ['host', 'requests'], log: /report/ },
+    {
+      cases: /^policy-report\/\w+ firefox/,
+      aspects: ['host', 'requests'],
+      log: /reports of a Content-Security-Policy/,
+    },
   ],
   '`fetchLater`, service workers': [
     { cases: /^fetch-later\//, aspects: ['requests', 'shown'] },
     { cases: /^service-worker\//, aspects: ['requests', 'shown'], log: /is not registered/ },
   ],
   'WebSocket in workers': [
-    { cases: /^worker-web-socket\//, aspects: ['requests'], log: /cannot open a WebSocket/ },
+    {
+      cases: /^worker-web-socket\//,
+      aspects: ['requests', 'shown'],
+      log: /cannot open a WebSocket/,
+    },
   ],
   'Sandboxed frames': [
     {
@@ -67,7 +75,6 @@ export const differences: Readonly<Record<string, readonly Difference[]>> = {
     },
   ],
   'Extra requests': [
-    { cases: /^(fetched-)?object\/\w+ chromium .* plain/, aspects: ['repeats'] },
     { cases: /^frame-location\/path/, aspects: ['host'] },
     {
       cases: /^(fetched-(object|embed)|frame-written|ckeditor|tinymce)\//,

@@ -63,6 +63,7 @@ const hostnames = {
   },
 };
 
+/** Also installs the libraries, when a page first needs one. */
 function writeResponses(pages: readonly ProbePage[], origin: string, policy: string): void {
   if (JSON.stringify(pages).includes('/libraries/') && !existsSync(at('libraries'))) {
     cpSync(join(import.meta.dirname, 'libraries'), at('libraries'), { recursive: true });

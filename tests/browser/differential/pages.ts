@@ -1,7 +1,7 @@
 /** Puts the probes on pages, and makes the server's responses. */
 import { extname } from 'node:path';
 import { libraries } from './probes/libraries.ts';
-import { elements, fetchedElements, modules, otherMarkup } from './probes/markup.ts';
+import { elements, fetchedElements, importMaps, modules, otherMarkup } from './probes/markup.ts';
 import { frameNavigations, frames, navigations, tabs } from './probes/navigations.ts';
 import { helpers, type Probe, type Probes } from './probes/probe.ts';
 import { scripts, workers } from './probes/scripts.ts';
@@ -17,17 +17,16 @@ export interface ProbePage {
 }
 
 const groups: Record<string, Probes> = {
-  ...{
-    elements,
-    fetchedElements,
-    otherMarkup,
-    modules,
-    scripts,
-    workers,
-    frames,
-    frameNavigations,
-    tabs,
-  },
+  elements,
+  fetchedElements,
+  otherMarkup,
+  modules,
+  importMaps,
+  scripts,
+  workers,
+  frames,
+  frameNavigations,
+  tabs,
   ...Object.fromEntries(
     Object.entries({ ...libraries, ...navigations }).map(([name, probe]) => [
       name,

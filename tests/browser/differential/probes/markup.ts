@@ -128,11 +128,6 @@ export const otherMarkup: Probes = {
 
 /** These share a page, since a module changes the address of a page in a bundle. */
 export const modules: Probes = {
-  'import-map': {
-    head: '<script type="importmap">{ "imports": { "mapped": "@/a.mjs" } }</script>',
-    script: `return (await import('mapped')).default`,
-    violatesPolicy: true,
-  },
   'script-defer': loads('<script defer src="@/a.js"></script>'),
   module: {
     ...loads('<script type="module" src="@/main.mjs"></script>'),
@@ -145,4 +140,13 @@ export const modules: Probes = {
   },
   'module-fetch': { script: `return text('@/a.txt', { method: 'POST', body: 'note' })` },
   'module-iframe': elements.iframe,
+};
+
+/** A page's own import map takes the place of backtab's. */
+export const importMaps: Probes = {
+  'import-map': {
+    head: '<script type="importmap">{ "imports": { "mapped": "@/a.mjs" } }</script>',
+    script: `return await import('mapped') === await import('~/a.mjs')`,
+    violatesPolicy: true,
+  },
 };

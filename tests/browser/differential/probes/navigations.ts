@@ -88,8 +88,10 @@ export const tabs: Probes = {
 };
 
 const content = '<link rel=stylesheet href=@/a.css><img src=@/a.png><script src=@/a.js></script>';
-const showsContent = `const image = await until(() => element.contentDocument.images[0]);
-  return [await isDrawn(image), await isStyled(image)]`;
+const showsContent = `return until(() => {
+  const image = element.contentDocument.images[0];
+  return image?.offsetWidth === 9 && getComputedStyle(image).color === 'rgb(1, 2, 3)';
+})`;
 const filled = (html: string, code = ''): Probe => ({
   html,
   script: `${code}; ${showsContent}`,

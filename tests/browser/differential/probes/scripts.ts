@@ -115,7 +115,7 @@ export const workers: Probes = {
   'worker-module': worker(`import value from '@/a.mjs'; postMessage(value)`, 'module'),
   'worker-nested': worker(`const inner = new Worker('@/inner.js');
     inner.onmessage = inner.onerror = ({ type }) => postMessage(type)`),
-  'worker-web-socket': worker(`${socket}.onclose = () => postMessage(1)`),
+  'worker-web-socket': worker(`${socket}.onerror = () => postMessage(1)`),
   'worker-shared': {
     script: `const worker = new SharedWorker('@/worker.js');
       worker.port.start();
