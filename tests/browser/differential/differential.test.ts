@@ -91,9 +91,11 @@ async function check(
   pages: readonly ProbePage[],
   faultsOf: (visit: Visit, probe: Case) => string[],
 ): Promise<Visit> {
-  await using context = await browser.createBrowserContext({
+  await using cleanup = new AsyncDisposableStack();
+  const context = await browser.createBrowserContext({
     downloadBehavior: { policy: 'allow', downloadPath: at('downloads') },
   });
+  cleanup.defer(() => context.close());
   internet.strays = [];
   const visit = await Visit.start(context, { ...site, strays: internet.strays });
   for (const page of pages) await visit.run(page, (probe) => faultsOf(visit, probe).length === 0);
