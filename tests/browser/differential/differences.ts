@@ -28,7 +28,7 @@ export const differences: Readonly<Record<string, readonly Difference[]>> = {
   Canvas: [{ cases: /^new-image\/absolute firefox/, aspects: ['shown'] }],
   Modules: [
     { cases: /^import-map\/absolute/, aspects: ['shown', 'referer'] },
-    { cases: /^worker-module\/absolute firefox/, aspects: ['requests', 'shown'] },
+    { cases: /^worker-module\/absolute firefox https/, aspects: ['requests', 'shown'] },
   ],
   'Synchronous `XMLHttpRequest`': [
     {
