@@ -143,7 +143,7 @@ export const tiers: Record<string, Part[]> = {
         ports: variants(0, ['zlib']),
         package: 'backtab',
       }),
-      'tests/languages/rust/{abi,watch}',
+      'tests/languages/rust/{abi,analyzer,tools,watch}',
     ),
     node('rust-upstream', 'tests/languages/rust/upstream/*', {
       releaseOnly: true,

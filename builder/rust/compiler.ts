@@ -90,7 +90,7 @@ export class CompileError extends Error {}
 export function compile(program: string, args: readonly string[]): Promise<string> {
   // The descriptors of a job server do not reach a child of Node.js.
   const withoutJobServer = { CARGO_MAKEFLAGS: '', MAKEFLAGS: '' };
-  const env = { ...process.env, ...withoutJobServer, RUSTC_BOOTSTRAP: '1', STD_ENV_ARCH: 'wasm32' };
+  const env = { ...process.env, ...withoutJobServer, RUSTC_BOOTSTRAP: '1', STD_ENV_ARCH: 'wasm64' };
   return new Promise((resolve, reject) => {
     execFile(program, args, { env, maxBuffer: Infinity }, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);

@@ -1,11 +1,28 @@
 /** The compilers and the linker that cargo calls, and the environment that names them. */
 import * as fs from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { crossDirectory, quote, runnerCommand } from '../cross.ts';
-import { digest } from '../digest.ts';
+import { digest, digestOfPath } from '../digest.ts';
 import { linkerKey } from '../ports/keys.ts';
 import { compile, linuxAbi, TARGET, type Compilers } from './compiler.ts';
 import { rustSysroot } from './sysroot.ts';
+
+const binaryTool = (toolchain: string, name: string): string =>
+  join(toolchain, `bin/wasm32-unknown-linux-musl-${name}`);
+
+/** Compiles what link.sh adds to each program, and the library that rustc.sh adds to the crate psm. */
+async function compileSupport({ root, toolchain }: Compilers, directory: string): Promise<void> {
+  const object = async (name: string, source: string, ...options: string[]): Promise<string> => {
+    const files = [join(root, 'sdk/rust', source), '-o', join(directory, name)];
+    await compile(join(toolchain, 'bin/backtab-cc'), ['-c', '-O2', ...options, ...files]);
+    return join(directory, name);
+  };
+  await object('backtrace.o', 'backtrace/host.c');
+  await object('language.o', 'language.c');
+  const psm = await object('psm.o', 'psm.cc', '-std=c++20');
+  await compile(binaryTool(toolchain, 'ar'), ['rcs', join(directory, 'libpsm_s.a'), psm]);
+}
 
 /**
  * Writes the scripts into a folder that is named after their text. cargo compiles everything again when
@@ -34,6 +51,9 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
   const scripts = {
     rustc: script('rustc.sh', { ...ofRust, tool: rust.rustc }),
     rustdoc: script('rustc.sh', { ...ofRust, tool: process.env['RUSTDOC'] || 'rustdoc' }),
+    'clippy-driver': script('rustc.sh', ofRust),
+    'path/cargo-clippy': script('clippy.sh', {}),
+    'cargo-for-clippy': script('clippy.sh', {}),
     // rustc and the crate cc guess the syntax of a tool's options from its name.
     'link-clang': script('link.sh', {
       tool: join(toolchain, 'bin/backtab-c++'),
@@ -47,14 +67,18 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
     'toolchain.cmake': fs.readFileSync(join(root, 'sdk/rust/bin/toolchain.cmake'), 'utf8'),
     run: script('run.sh', {}),
   };
-  const directory = join(cross, `rust-${digest(...Object.values(scripts))}`);
+  const key = digest(...Object.values(scripts), digestOfPath(join(root, 'sdk/rust')));
+  const directory = join(cross, `rust-${key}`);
   if (fs.existsSync(directory)) return directory;
   const draft = fs.mkdtempSync(directory);
   try {
+    fs.mkdirSync(join(draft, 'path'));
     for (const [name, text] of Object.entries(scripts))
       fs.writeFileSync(join(draft, name), text, { mode: 0o755 });
-    const files = [join(root, 'sdk/rust/backtrace/host.c'), '-o', join(draft, 'backtrace.o')];
-    await compile(join(toolchain, 'bin/backtab-cc'), ['-c', '-O2', ...files]);
+    // A build script's configure looks for them by the target's name.
+    for (const name of ['ar', 'nm', 'ranlib'])
+      fs.symlinkSync(binaryTool(toolchain, name), join(draft, `path/${TARGET}-${name}`));
+    await compileSupport(compilers, draft);
     fs.renameSync(draft, directory);
   } catch (error) {
     fs.rmSync(draft, { recursive: true });
@@ -79,12 +103,13 @@ export async function cargoEnvironment(
   const scripts = await writeScripts(compilers, cross);
   const target = TARGET.replaceAll('-', '_');
   const includes = [join(cross, '../../include'), join(toolchain, 'runtime/include')];
+  const home = process.env['CARGO_HOME'] || join(homedir(), '.cargo');
   const forBuildScripts = {
     CC: join(scripts, 'clang'),
     CXX: join(scripts, 'clang++'),
     CXXSTDLIB: 'c++',
-    AR: join(toolchain, 'bin/wasm32-unknown-linux-musl-ar'),
-    RANLIB: join(toolchain, 'bin/wasm32-unknown-linux-musl-ranlib'),
+    AR: binaryTool(toolchain, 'ar'),
+    RANLIB: binaryTool(toolchain, 'ranlib'),
     PKG_CONFIG: join(cross, 'bin/pkg-config'),
     PKG_CONFIG_ALLOW_CROSS: '1',
     CMAKE_TOOLCHAIN_FILE: join(scripts, 'toolchain.cmake'),
@@ -102,6 +127,8 @@ export async function cargoEnvironment(
     ...Object.fromEntries(
       Object.entries(forBuildScripts).map(([name, value]) => [`${name}_${target}`, value]),
     ),
+    // cargo prefers the subcommands in its home, unless that is in PATH.
+    PATH: [join(scripts, 'path'), process.env['PATH'], join(home, 'bin')].join(':'),
     RUSTC: join(scripts, 'rustc'),
     RUSTDOC: join(scripts, 'rustdoc'),
     CARGO_BUILD_TARGET: TARGET,

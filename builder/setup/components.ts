@@ -79,6 +79,12 @@ export const closures = {
   ),
   emscripten,
   rust: debianRust,
+  rustExtras: closure(
+    'rust-extras',
+    `rust-clippy rust-analyzer librust-stacker-dev librust-tikv-jemallocator-dev
+    librust-tikv-jemalloc-ctl-dev`,
+    /^(rust-(clippy|analyzer)|librust-(stacker|psm|tikv|paste))/,
+  ),
   go: closure('go', 'golang-1.27-go', /^golang-1/),
   goLibraries: closure(
     'go-libraries',
@@ -144,6 +150,11 @@ async function fetchRust(steps: Steps): Promise<void> {
   const cwd = steps.scratch('rust');
   const llvm = `/usr/lib/llvm-${await debianLlvm(steps)}/bin`;
   const wrap = await installDebianRust(closures.crates, cwd, steps.path('rust'), [llvm]);
+  await unpackClosure(closures.rustExtras, cwd);
+  for (const name of ['cargo-clippy', 'rust-analyzer']) wrap(`bin/${name}`, `usr/bin/${name}`);
+  // cargo-clippy looks beside its executable, which is the loader.
+  for (const folder of fs.globSync('usr/lib/*-linux-gnu', { cwd }))
+    wrap(`${folder}/clippy-driver`, 'usr/bin/clippy-driver');
   // Debian takes tokio back to a socket2 that has no networking on WASI.
   const patch = 'debian/patches/socket2-0.5.patch';
   for (const file of fs.globSync(`${CRATES}/tokio-1*/${patch}`, { cwd })) {

@@ -14,6 +14,7 @@ export function cargoCommand(): Command {
       ['Restart it after each edit', 'backtab cargo run --watch --publish 8080:80'],
       ['Run the tests', 'backtab cargo test'],
       ['Search them for races', 'backtab cargo test --sim --seeds 1000'],
+      ['Start an editor for this target', 'backtab cargo exec code .'],
     ],
     notes: [runnerNote, '"backtab cargo help" shows the help of cargo itself.'],
     manual: 'guide/rust.md',

@@ -121,7 +121,7 @@ export async function sim(
           : command.replaySeed(seed);
     return await Promise.race([running, interrupted]);
   } catch (error) {
-    if (test === undefined) throw error;
+    if (test === undefined || test.isOfCargo) throw error;
     // The usual status would pass a test that is expected to fail.
     report(messageOf(error));
     return test.fail();
@@ -136,6 +136,8 @@ class SimCommand {
   readonly #options: SimOptions;
   readonly #simulation: SimulationOptions;
   readonly #test: SuiteTest | undefined;
+  /** Whether the output and the status are for a test's runner. */
+  readonly #isQuiet: boolean;
   /** The path of a failure file, without its ending. */
   readonly #stem: string;
   #pool: Pool;
@@ -156,11 +158,18 @@ class SimCommand {
     this.#options = options;
     this.#simulation = simulation;
     this.#test = test;
+    this.#isQuiet = test?.isOfCargo === false;
     this.#stem = test?.stem ?? basename(path).replace(/\.[^.]*$/, '');
     this.#pool = new Pool(test?.describe(simulation) ?? simulation);
   }
 
   async search(): Promise<number> {
+    const result = await this.#searchVisibly();
+    if (result.finding !== undefined) await this.#report(result.finding);
+    return await this.#conclude(result, result.finding?.shrunk, this.#summarize(result));
+  }
+
+  async #searchVisibly(): Promise<SearchResult> {
     const { jobs = availableParallelism(), timeBudget } = this.#options;
     const [first, last] = this.#seeds();
     const threads = Math.min(jobs, last - first + 1);
@@ -172,9 +181,7 @@ class SimCommand {
     process.stderr.write(
       `Searching seeds ${range}${time} on ${counted(threads, 'thread')}; faults: ${families.join(', ') || 'none'}${hint}\n`,
     );
-    const result = await this.#search(threads, timeBudget);
-    if (result.finding !== undefined) await this.#report(result.finding);
-    return await this.#conclude(result, result.finding?.shrunk, this.#summarize(result));
+    return await this.#search(threads, timeBudget);
   }
 
   /** The runner gets the output and status of the failed run, or else of the one without faults. */
@@ -188,7 +195,7 @@ class SimCommand {
       const leftMs = Math.max(1, timeoutMs * SHARE_OF_TIMEOUT - performance.now());
       const result =
         seed === undefined && test.needsSearch(run)
-          ? await this.#search(jobs, timeBudget ?? leftMs)
+          ? await (this.#isQuiet ? this.#search(jobs, timeBudget ?? leftMs) : this.#searchVisibly())
           : asSearch(run.result, await this.#investigate(run.result));
       const { finding } = result;
       if (finding !== undefined && !hasFailed(run.result)) {
@@ -202,7 +209,7 @@ class SimCommand {
       const isSkipped = finding === undefined && test.isSkipped(run);
       const summary = isSkipped ? ['The test is skipped'] : this.#summarize(result);
       const status = await this.#conclude(result, finding?.shrunk, summary, isSkipped);
-      return status === 0 ? (run.status ?? 0) : test.fail(run);
+      return status === 0 ? (run.status ?? 0) : this.#isQuiet ? test.fail(run) : status;
     }
   }
 
@@ -242,7 +249,7 @@ class SimCommand {
   async #search(threads: number, timeBudgetMs: number | undefined): Promise<SearchResult> {
     const result = await search((request) => this.#pool.run(request), threads, {
       ...{ seeds: this.#seeds(), keepGoing: this.#options.keepGoing, timeBudgetMs },
-      onprogress: this.#test ? undefined : (progress) => this.#showProgress(progress),
+      onprogress: this.#isQuiet ? undefined : (progress) => this.#showProgress(progress),
     });
     this.#progress.clear();
     return result;
@@ -333,7 +340,7 @@ class SimCommand {
 
   /** The standard output of a test is its own. */
   async #print(lines: readonly string[]): Promise<void> {
-    if (this.#test === undefined) await printLines(lines);
+    if (!this.#isQuiet) await printLines(lines);
     else await new Promise((written) => process.stderr.write(`${lines.join('\n')}\n`, written));
   }
 

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { quote } from '../../../builder/cross.ts';
 import { isWithin } from '../../../shim/src/tool.ts';
+import { divideArguments } from '../cargo/arguments.ts';
 import { outputOf, runBuild, type Build, type BuildContext } from './build.ts';
 import { isNoOutput, isSource } from './filters.ts';
 import type { Recorder } from './recorder.ts';
@@ -51,7 +52,8 @@ function dependenciesOf(program: string): string[] {
 
 export function cargoBuild(args: readonly string[], recorder: Recorder): Build {
   const variables = { BACKTAB_RUST_RUNNER: recorder.command.map(quote).join(' ') };
-  const manifest = /\0--manifest-path[=\0]([^\0]+)/.exec(args.join('\0'))?.[1];
+  const { own } = divideArguments(args, {});
+  const manifest = /\0(?:--manifest-path|-[qrv]*m)[=\0]?([^\0]+)/.exec(own.join('\0'))?.[1];
   return async (context) => {
     const { sources, changed, signal } = context;
     if (changed.length === 0 || changed.some((path) => path.endsWith('Cargo.toml')))

@@ -7,17 +7,20 @@
 
 namespace kernel {
 
-DIRECT_CALL(report_stack_overflow, ()) {
+DIRECT_CALL(report_stack_overflow, (int is_rust)) {
   const Thread& thread = CurrentThread();
   const bool enters = !InKernel();
   if (enters) EnterKernel();
   if (thread.id == thread.process.id) {
-    host::WriteDiagnostic(
-        "stack overflow in the main thread; -Wl,-z,stack-size=BYTES gives it more\n");
+    host::WriteDiagnostic("stack overflow in the main thread; ");
+    if (is_rust != 0) host::WriteDiagnostic("RUSTFLAGS=-Clink-arg=");
+    host::WriteDiagnostic("-Wl,-z,stack-size=BYTES gives it more\n");
   } else {
     host::WriteDiagnostic("stack overflow in thread ");
     host::WriteDiagnostic(thread.named ? thread.name : "without a name");
-    host::WriteDiagnostic("; pthread_attr_setstacksize gives a thread more\n");
+    host::WriteDiagnostic(is_rust != 0 ? "; RUST_MIN_STACK or thread::Builder::stack_size"
+                                       : "; pthread_attr_setstacksize");
+    host::WriteDiagnostic(" gives a thread more\n");
   }
   PrepareTrap(SIGSEGV);
   if (enters) LeaveKernel();

@@ -22,3 +22,17 @@ __attribute__((export_name("backtab:capture-stack"))) size_t backtab_capture_slo
 __attribute__((export_name("backtab:symbolize"))) size_t backtab_symbolize_slot(void) {
   return (size_t)NoSymbols;
 }
+
+// A cdylib keeps std's personality function. WebAssembly never calls it, so libunwind lacks these.
+__attribute__((weak)) long _Unwind_GetIPInfo(void *context, int *is_exact) {
+  (void)context, (void)is_exact;
+  __builtin_trap();
+}
+
+static long NoBase(void *context) {
+  (void)context;
+  __builtin_trap();
+}
+
+__attribute__((weak, alias("NoBase"))) long _Unwind_GetTextRelBase(void *context);
+__attribute__((weak, alias("NoBase"))) long _Unwind_GetDataRelBase(void *context);

@@ -7,4 +7,6 @@ for word; do
   shift
   [[ $word == --target=* || $word == -fno-exceptions ]] || set -- "$@" "$word"
 done
+# jemalloc knows the alignment of malloc only for the processors that it lists.
+[[ ${CARGO_PKG_NAME-} != *jemalloc-sys ]] || set -- -DLG_QUANTUM=4 "$@"
 exec "$tool" "$@"

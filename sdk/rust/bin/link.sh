@@ -13,17 +13,19 @@ fi
 # The driver chooses the libraries and the exports. rustc says when to strip debug information.
 options=(-g) previous=''
 for word in "${words[@]}"; do
-  [ "$previous" != -o ] || dependencies=${word%.wasm}.d
+  [ "$previous" != -o ] || output=$word
   case $previous,$word in
-    *,-nodefaultlibs | *,-lc | *,-lunwind | *,-Wl,--export* | -Wl,--export,* | *,-Wl,--no-demangle) ;;
+    *,-nodefaultlibs | *,-lc | *,-lunwind | *,-Wl,--export* | -Wl,--export,* | *,-Wl,--no-demangle | *,-Wl,--no-entry) ;;
     *) options+=("$word") ;;
   esac
   previous=$word
 done
+if [[ $output == *.so ]]; then options+=(-shared); else options+=("${0%/*}/language.o"); fi
 [[ ${BACKTAB_RUST_LINK-} != *-simulation ]] || options+=(-fsimulation)
 
 # cargo links again when this variable changes, as it does with the kernel.
-[ ! -f "${dependencies-}" ] || echo "# env-dep:BACKTAB_RUST_LINK=${BACKTAB_RUST_LINK-}" >>"$dependencies"
+dependencies=${output%.wasm}.d
+[ ! -f "$dependencies" ] || echo "# env-dep:BACKTAB_RUST_LINK=${BACKTAB_RUST_LINK-}" >>"$dependencies"
 file=$(mktemp) || exit
 trap 'rm -f "$file"' EXIT
 printf '%s\n' "${options[@]}" "${0%/*}/backtrace.o" "-L$prefix/lib" | sed 's/["\\]/\\&/g; s/.*/"&"/' >"$file"

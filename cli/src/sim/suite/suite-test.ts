@@ -15,8 +15,8 @@ const LISTING = /^--(gtest_list_tests|list-(tests|test-cases|test-names-only|rep
 /** Variables that describe this machine, or that Meson draws at random. */
 const NOT_PASSED = /^(_|HOSTNAME|LD_PRELOAD|MALLOC_PERTURB_|PWD)$/;
 
-/** The directory in which `go test` links a test. Its name is random, and it is removed afterwards. */
-const GO_WORK = /^.*\/go-build\d+(?=\/b\d+\/)/;
+/** The directory in which `go test` or rustdoc links a test. Its name is random, and it is removed afterwards. */
+const WORK = /^.*\/(go-build\d+(?=\/b\d+\/)|rustdoctest\w+(?=\/))/;
 
 /** A run with all that a runner sees of it. */
 export interface RecordedRun {
@@ -30,6 +30,10 @@ export interface RecordedRun {
 
 /** One test. */
 export class SuiteTest {
+  /** cargo shows a test's output as it comes, and reads none of it, so the search looks as without `--test`. */
+  readonly isOfCargo = ['BACKTAB_RUST_RUNNER', 'CARGO_PKG_NAME'].every(
+    (name) => name in process.env,
+  );
   readonly definition: Definition;
   readonly name: string;
   /** The path of its failure files, without their ending. */
@@ -45,23 +49,26 @@ export class SuiteTest {
   constructor(program: string, args: readonly string[]) {
     this.#program = resolve(program);
     this.#args = args;
-    const work = GO_WORK.exec(this.#program)?.[0];
+    const work = WORK.exec(this.#program)?.[0];
     this.#argv0 = work ? resolve(basename(program)) : this.#program;
     const build =
       work ?? buildDirectoryOf(dirname(this.#program)) ?? buildDirectoryOf(process.cwd());
     this.#builds = build === undefined ? [] : [...new Set([build, realpathSync(build)])];
-    this.#isListing = args.some((word) => LISTING.test(word));
+    this.#isListing = args.some(
+      (word) => LISTING.test(word) || (this.isOfCargo && word === '--list'),
+    );
     // CTest itself may be waiting for the list.
     this.definition = findDefinition(this.#isListing || work ? undefined : build, [
       program,
       ...args,
     ]);
     this.name =
-      this.definition.name ?? [basename(program, '.wasm'), ...(work ? [] : args)].join(' ');
+      this.definition.name ??
+      [basename(program, '.wasm'), ...(work || this.isOfCargo ? [] : args)].join(' ');
     const plain = this.name.replace(/[^\p{L}\p{N}._-]+/gu, '_').slice(-70);
     // The reports of `a < b` and `a > b` must not overwrite each other.
     const mark = plain === this.name ? '' : `-${hash('sha256', this.name).slice(0, 6)}`;
-    this.stem = join(dirname(this.#argv0), plain + mark);
+    this.stem = join(this.isOfCargo ? process.cwd() : dirname(this.#argv0), plain + mark);
   }
 
   /** Whether a remark in its output could change the runner's verdict. */
@@ -148,7 +155,7 @@ export class SuiteTest {
     const texts = [readFileSync(this.#program), Buffer.from(this.#args.join(' '))];
     const isWanted = (name: string): boolean =>
       this.definition.variables.includes(name) ||
-      name.startsWith('GTEST_') ||
+      /^(GTEST|CARGO_BIN_EXE)_/.test(name) ||
       (!NOT_PASSED.test(name) && texts.some((text) => text.includes(name)));
     const names = Object.keys(process.env).filter(isWanted).sort();
     return Object.fromEntries(names.map((name) => [name, process.env[name] ?? '']));

@@ -2,5 +2,5 @@
 /// assert!(app::was_built_natively());
 /// ```
 pub fn was_built_natively() -> bool {
-    ![macros::host!(), env!("SCRIPT_HOST")].contains(&"wasm32")
+    ![macros::host!(), env!("SCRIPT_HOST")].contains(&"wasm64")
 }
