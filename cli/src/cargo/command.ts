@@ -18,10 +18,12 @@ export async function prepare(
   // rustup's way to choose a compiler.
   if (args[0]?.startsWith('+')) process.env['RUSTUP_TOOLCHAIN'] = args[0].slice(1);
   const configuration = readConfiguration(own, process.env);
-  Object.assign(process.env, { RUSTC: configuration.rustc, RUSTDOC: configuration.rustdoc });
+  const { rustc, rustdoc } = configuration;
+  Object.assign(process.env, { RUSTC: rustc, RUSTDOC: rustdoc });
   const { runner } = divideArguments(words, process.env, configuration);
   const variables = await cargoEnvironment({ root, toolchain, rust: findRust() }, runner);
   if (command === 'exec') {
+    Object.assign(variables, { BACKTAB_USER_RUSTC: rustc, BACKTAB_USER_RUSTDOC: rustdoc });
     const [program, ...rest] = args.slice(own.length + Number(args[own.length] === '--'));
     if (program !== undefined) return { program, args: rest, variables };
     throw new ToolError('name the command to run, as in "backtab cargo exec rust-analyzer"');

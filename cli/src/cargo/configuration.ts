@@ -44,7 +44,8 @@ export function readConfiguration(args: readonly string[], env: NodeJS.ProcessEn
     return [build[name]?.toString(), baseOf(`build.${name}`)];
   };
   const tool = (name: 'rustc' | 'rustdoc'): string => {
-    const variable = env[name.toUpperCase()];
+    // Below `backtab cargo exec`, cargo's variable names our script.
+    const variable = env[`BACKTAB_USER_${name.toUpperCase()}`] ?? env[name.toUpperCase()];
     const [path = name, base] = variable ? [variable, '.'] : setting(name);
     return path.includes('/') ? resolve(base, path) : path;
   };

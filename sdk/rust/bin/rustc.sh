@@ -7,6 +7,29 @@ if [[ $0 == *clippy-driver ]]; then
   tool=("$BACKTAB_RUST_CLIPPY" "$1")
   shift
 fi
+
+# jemalloc-sys refuses targets that are named wasm32, so its build script is compiled from a copy.
+if [[ ${CARGO_PKG_NAME-},${CARGO_CRATE_NAME-} == *jemalloc-sys,build_script_build ]]; then
+  for word; do
+    [[ ${previous-} != --out-dir ]] || copy=$word/source
+    previous=$word
+    shift
+    [[ $word == *build.rs ]] || set -- "$@" "$word"
+  done
+  mkdir -p "$copy/src"
+  for name in build.rs src/env.rs; do
+    [[ -e $CARGO_MANIFEST_DIR/$name ]] || continue
+    sed 's/"wasm32"/"wasm32-unknown"/' "$CARGO_MANIFEST_DIR/$name" >"$copy/$name"
+    touch -r "$CARGO_MANIFEST_DIR/$name" "$copy/$name"
+  done
+  set -- "$@" "$copy/build.rs"
+fi
+# With the same version, cargo would take that script from a native build. Build scripts get the real text.
+if [[ $* == -vV && -z ${CARGO_PKG_NAME-} ]]; then
+  "${tool[@]}" -vV && echo 'wrapper: backtab'
+  exit
+fi
+
 [[ " $* " == *" --target"[\ =]"$target "* ]] || exec "${tool[@]}" "$@"
 
 options=(-Zunstable-options --sysroot "$sysroot" -Csymbol-mangling-version=v0)

@@ -34,7 +34,12 @@ test('rust-analyzer indexes and checks the code for the target', async (context)
   const params = {
     rootUri: pathToFileURL(folder).href,
     capabilities: { experimental: { serverStatusNotification: true } },
-    initializationOptions: { cargo: { target: TARGET }, cachePriming: { enable: false } },
+    // Debian's server for macros does not run with this system's libraries.
+    initializationOptions: {
+      cargo: { target: TARGET },
+      procMacro: { enable: false },
+      cachePriming: { enable: false },
+    },
   };
   send({ id: 'start', method: 'initialize', params });
   send({ method: 'initialized', params: {} });

@@ -62,6 +62,18 @@ test("stacker grows the stack, and an overflow names Rust's remedy", () => {
   assert.match(project.cargo('run -p deep thread', 139), /; RUST_MIN_STACK or thread::Builder/);
 });
 
+test("the published jemalloc-sys's refusal of wasm32 is lifted, also after a native build", (context) => {
+  const crate = copyOfTool(temporaryDirectory(context), {
+    'Cargo.toml': '[package]\nname = "tikv-jemalloc-sys"\nedition = "2021"\n',
+    'build.rs':
+      'fn main() { assert!(!std::env::var("TARGET").unwrap().contains(include!("src/env.rs"))) }',
+    'src/env.rs': '"wasm32"',
+  });
+  crate.nativeCargo('check --lib');
+  crate.cargo('check --lib');
+  assert.doesNotMatch(crate.cargo('check --lib'), /Compiling/);
+});
+
 test('jemalloc allocates and counts, also in the simulator', () => {
   project.cargo('run -p heap');
   project.cargo('run -p heap --sim --seeds 3 --no-save');
