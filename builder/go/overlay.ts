@@ -35,6 +35,12 @@ const edits: readonly (readonly [file: string, pattern: RegExp, replacement: str
   ['runtime/debug.go', /GOARCH == "wasm"/, 'false'],
   ['runtime/runtime2.go', /goarch\.IsWasm/, '0'],
   ['runtime/sys_wasm.s', /(?<=·)(?=exitThread|osyield)/g, 'unused_'],
+  // The user cannot raise the kernel's limit.
+  [
+    'runtime/os_linux.go',
+    /may need to increase max user processes \(ulimit -u\)/,
+    'keep fewer goroutines in runtime.LockOSThread or in blocking system calls',
+  ],
   // The simulator names goroutines by their numbers, which must not depend on their processors.
   ['runtime/proc.go', /(?<=_GoidCacheBatch = ).*/, '1'],
   // A signal stack is a system stack.

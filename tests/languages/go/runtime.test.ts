@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backtabCommand } from '../../../release/installed.ts';
 import { Running } from '../../support/tool.ts';
-import { isLong } from '../../support/settings.ts';
+import { isLong, longOnly } from '../../support/settings.ts';
 import { GoProject } from './support.ts';
 
 const program = new GoProject('tests/languages/go/runtime').build(
@@ -43,6 +43,11 @@ test('an idle program that expects a signal does not poll', async () => {
       ?.match(/ (sched_yield|clock_nanosleep\w*)\(/g) ?? [];
   assert.match(stderr, /write\(1, "idle"/);
   assert.ok(pauses.length < 30, stderr);
+});
+
+test('too many threads get a remedy in terms of goroutines', longOnly, async () => {
+  const { stderr } = await run(inNode, 'threads');
+  assert.match(stderr.slice(0, 200), /have 81\d\d already.*\nruntime: keep fewer goroutines/);
 });
 
 test('a deadlock, an endless recursion and fatal signals end a program as on Linux', async () => {

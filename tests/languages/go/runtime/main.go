@@ -247,6 +247,15 @@ func main() {
 	case "overflow":
 		debug.SetMaxStack(1 << 20)
 		recurseWithoutFrames(1 << 30)
+	case "threads":
+		debug.SetTraceback("none")
+		for locked := make(chan bool); ; <-locked {
+			go func() {
+				runtime.LockOSThread()
+				locked <- true
+				select {}
+			}()
+		}
 	case "deadlock":
 		select {}
 	case "quit", "term":
