@@ -40,13 +40,16 @@ test('both ends tell of a message, with the time of day', async (context) => {
   const leader = await cluster.leader();
   const follower = cluster.nodes.find((node) => node !== leader);
   assert.ok(follower);
+  // The recordings begin at different times, so only a message that recurs is surely in both.
+  const type = 'MsgHeartbeat';
+  const isSent = ({ message }: LiveLine) => message?.to === follower.id && message.type === type;
   const [sent, arrived] = await Promise.all([
-    readUntil(leader, ({ message }) => message?.to === follower.id),
-    readUntil(follower, ({ arrival }) => arrival?.from === leader.id),
+    readUntil(leader, isSent),
+    readUntil(follower, ({ arrival }) => arrival?.from === leader.id && arrival.type === type),
   ]);
-  const message = sent.find((line) => line.message?.to === follower.id);
+  const message = sent.find(isSent);
   assert.equal(message?.message?.from, leader.id);
-  assert.ok(arrived.some(({ arrival }) => arrival?.type === message.message?.type));
+  assert.ok(arrived.some(({ arrival }) => arrival?.type === type));
   const time = Math.floor(message.time_us / 1000);
   assert.ok(before <= time && time <= Date.now());
 });
