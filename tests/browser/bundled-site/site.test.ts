@@ -576,7 +576,7 @@ suite("a bundle's page", () => {
     const tab = await open(demo);
     await tab.shows('GET /');
     assert.equal(await tab.evaluate('localStorage.older'), '1');
-    for (const name of ['older', 'own']) await tab.evaluate(create(name));
+    for (const name of ['older', 'own', 'shared']) await tab.evaluate(create(name));
     await tab.evaluate(`localStorage.own = localStorage.host = localStorage.neighbor = 2;
       document.cookie = 'kept=1';
       onpagehide = () => (localStorage.draft = 1);
@@ -595,7 +595,9 @@ suite("a bundle's page", () => {
     await second.shows('GET /two');
     await second.evaluate(create('second'));
     await neighbor.page.evaluate(create('host'));
-    await neighbor.evaluate(create('neighbor'));
+    for (const name of ['shared', 'neighbor']) await neighbor.evaluate(create(name));
+    const noted = `caches.match('/?kind=file&name=neighbor').then(Boolean)`;
+    await becomes(() => neighbor.page.evaluate(noted), true);
 
     await tab.page.bringToFront();
     await tab.evaluate('self.isOld = true; top.confirm = (text) => (top.asked = text); 0');
@@ -606,7 +608,7 @@ suite("a bundle's page", () => {
       Object.keys(localStorage), (await indexedDB.databases()).map(({ name }) => name), await caches.keys(),
       await (navigator.storageBuckets ?? caches).keys(), await Array.fromAsync((await navigator.storage.getDirectory()).keys()),
     ].map((names) => names.filter((name) => !name.startsWith('backtab')).sort().join()).join(' '))()`);
-    assert.equal(lists, Array(5).fill('host,neighbor,older').join(' '));
+    assert.equal(lists, Array(5).fill('host,neighbor,older,shared').join(' '));
     for (const each of [tab, second])
       await becomes(() => each.evaluate('sessionStorage.length'), 0);
     assert.equal(await tab.evaluate('document.cookie'), 'kept=1');

@@ -1,6 +1,6 @@
 /** Keeps the list of the stores that the application has created, and deletes them for Reset. */
 import { home } from '../bundle.ts';
-import { deleteKeys, notesName, type Kind, type Message } from './notes.ts';
+import { deleteKeys, LIST_PREFIX, notesName, type Kind, type Message } from './notes.ts';
 import { bucketsOf } from './stores.ts';
 
 /** How long Reset waits for a page or a worker to let go of a store, and how often it tries, in milliseconds. */
@@ -17,12 +17,17 @@ channel.onmessage = ({ data }: MessageEvent<Message>) => {
     deleteKeys(scope, sessionStorage);
     return;
   }
-  const [kind, name, exists] = data;
-  const url = `${scope}?${new URLSearchParams({ kind, name })}`;
+  const [kind, name, use] = data;
+  const url = `/?${new URLSearchParams({ kind, name })}`;
   storing = storing
     .then(async () => {
       const list = await caches.open(channel.name);
-      await (exists ? list.put(url, new Response()) : list.delete(url));
+      if (use === 'created') await list.put(url, new Response());
+      else if (use === 'deleted') await list.delete(url);
+      // Libraries have default names. A store that another bundle has created may now hold this one's data.
+      for (const other of await caches.keys())
+        if (other.startsWith(LIST_PREFIX) && other !== channel.name)
+          await (await caches.open(other)).delete(url);
     })
     .catch(reportError);
 };

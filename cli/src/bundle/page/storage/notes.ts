@@ -12,12 +12,18 @@ export const NOTE_PREFIX = `${OWN_PREFIX}1/key/`;
 /** The kinds of storage that have a name. That of a file is its path. */
 export type Kind = 'bucket' | 'cache' | 'database' | 'file';
 
-/** The application tells the bundle's page that it has created or deleted a store. The page announces a reset. */
-export type Message = readonly [kind: Kind, name: string, exists: boolean] | 'reset';
+/** What the application has done with a store. */
+export type Use = 'created' | 'deleted' | 'opened';
+
+/** The application tells the bundle's page about its stores. The page announces a reset. */
+export type Message = readonly [kind: Kind, name: string, use: Use] | 'reset';
+
+/** The start of each bundle's {@link notesName}. */
+export const LIST_PREFIX = `${OWN_PREFIX}bundle-created`;
 
 /** Names the channel of these messages, and the cache in which the page keeps them. */
 export function notesName(scope: string): string {
-  return `${OWN_PREFIX}bundle-created${new URL('..', scope).pathname}`;
+  return LIST_PREFIX + new URL('..', scope).pathname;
 }
 
 /** The note of a value. It no longer matches when another site has overwritten that. */

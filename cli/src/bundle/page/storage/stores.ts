@@ -1,11 +1,11 @@
-/** Reports the databases, caches, files and buckets that a page or a worker creates and deletes. */
-import { OWN_PREFIX, type Kind, type Message } from './notes.ts';
+/** Reports the databases, caches, files and buckets that a page or a worker creates, opens and deletes. */
+import { OWN_PREFIX, type Kind, type Message, type Use } from './notes.ts';
 import { wrap, type Call, type Realm } from './wrap.ts';
 
 /** What Cache Storage and Chromium's storage buckets have in common. */
 export type Collection = Pick<CacheStorage, 'delete' | 'keys'>;
 
-type Report = (kind: Kind, name: unknown, exists: boolean) => void;
+type Report = (kind: Kind, name: unknown, use: Use) => void;
 
 /** The storage buckets, in a browser that has them. */
 export function bucketsOf({ navigator }: Realm): Collection | undefined {
@@ -15,9 +15,12 @@ export function bucketsOf({ navigator }: Realm): Collection | undefined {
 
 /** Reports them on the channel. What is inside a bucket goes with that. */
 export function noteStores(realm: Realm, channel: BroadcastChannel, resets: EventTarget): void {
-  const report: Report = (kind, name, exists) => {
-    if (!String(name).startsWith(OWN_PREFIX))
-      channel.postMessage([kind, String(name), exists] satisfies Message);
+  const reported = new Set<string>();
+  const report: Report = (kind, given, use) => {
+    const name = String(given);
+    if (name.startsWith(OWN_PREFIX) || (use === 'opened' && reported.has(kind + name))) return;
+    reported.add(kind + name);
+    channel.postMessage([kind, name, use] satisfies Message);
   };
   noteDatabases(realm, report, resets);
   noteCollection('cache', realm.caches, report);
@@ -36,8 +39,9 @@ function noteDatabases(
   wrap(prototype, 'open', (call: Call<IDBOpenDBRequest>, factory, [name]) => {
     const request = call();
     if (factory !== indexedDB) return request;
+    report('database', name, 'opened');
     request.addEventListener('upgradeneeded', ({ oldVersion }) => {
-      if (oldVersion === 0) report('database', name, true);
+      if (oldVersion === 0) report('database', name, 'created');
     });
     // A connection in another tab would block Reset. Its announcement can arrive before or after this event.
     const yieldToReset = ({ newVersion }: IDBVersionChangeEvent): void => {
@@ -51,7 +55,7 @@ function noteDatabases(
     return request;
   });
   wrap(prototype, 'deleteDatabase', (call, factory, [name]) => {
-    if (factory === indexedDB) report('database', name, false);
+    if (factory === indexedDB) report('database', name, 'deleted');
     return call();
   });
   // An application that deletes all its databases does not mean its server's disks.
@@ -68,12 +72,12 @@ function noteCollection(kind: Kind, collection: Collection | undefined, report: 
     const [listing, opening] = [collection.keys(), call()];
     const names = await listing.catch(() => undefined);
     const opened = await opening;
-    if (receiver === collection && names?.includes(String(name)) === false)
-      report(kind, name, true);
+    if (receiver === collection)
+      report(kind, name, names?.includes(String(name)) === false ? 'created' : 'opened');
     return opened;
   });
   wrap(prototype, 'delete', (call, receiver, [name]) => {
-    if (receiver === collection) report(kind, name, false);
+    if (receiver === collection) report(kind, name, 'deleted');
     return call();
   });
 }
@@ -85,8 +89,8 @@ function noteFiles(realm: Realm, report: Report): void {
       .getDirectory()
       .then((root) => root.resolve(handle))
       .catch(() => null);
-  const reportPath = (path: string[] | null | undefined, exists: boolean): void => {
-    if (path) report('file', path.join('/'), exists);
+  const reportPath = (path: string[] | null | undefined, use: Use): void => {
+    if (path) report('file', path.join('/'), use);
   };
   const directories = realm.FileSystemDirectoryHandle.prototype;
   for (const name of ['getFileHandle', 'getDirectoryHandle']) {
@@ -94,24 +98,23 @@ function noteFiles(realm: Realm, report: Report): void {
       // Without its option `create`, the call finds only what exists.
       const options = args.splice(1);
       const found = await call().catch(() => undefined);
-      if (found) return found;
       args.push(...options);
-      const created = await call();
-      reportPath(await pathOf(created), true);
-      return created;
+      const handle = found ?? (await call());
+      reportPath(await pathOf(handle), found ? 'opened' : 'created');
+      return handle;
     });
   }
   wrap(directories, 'removeEntry', async (call: Call<Promise<void>>, parent, [name]) => {
     await call();
-    reportPath((await pathOf(parent))?.concat(String(name)), false);
+    reportPath((await pathOf(parent))?.concat(String(name)), 'deleted');
   });
   for (const { prototype } of [realm.FileSystemHandle, realm.FileSystemFileHandle]) {
     for (const name of ['move', 'remove']) {
       wrap(prototype, name, async (call: Call<Promise<void>>, handle) => {
         const before = await pathOf(handle);
         await call();
-        reportPath(before, false);
-        if (name === 'move') reportPath(await pathOf(handle), true);
+        reportPath(before, 'deleted');
+        if (name === 'move') reportPath(await pathOf(handle), 'created');
       });
     }
   }
