@@ -4,7 +4,7 @@
  */
 import { directiveOf, sourcesOf } from './in-page/policies.ts';
 
-/** Goes before the name of the attribute with the URL of an `<object>` or an `<embed>`. */
+/** Goes before the name of the attribute with the URL of an `<object>` or an `<embed>`, and before `srcdoc`. */
 export const HELD_PREFIX = 'data-backtab-';
 
 /** The `srcdoc` of such a frame, which takes precedence over its `src`. */

@@ -4,7 +4,7 @@
  */
 import { Tokenizer } from 'htmlparser2';
 import { binaryString, bytesOf } from '../net/http/byte-strings.ts';
-import { holds, keepsOrigin } from './held-elements.ts';
+import { HELD_PREFIX, holds, keepsOrigin } from './held-elements.ts';
 import { BROWSER_RELATION, sameOriginTags } from './link-kinds.ts';
 
 /** The attributes with one URL. */
@@ -222,7 +222,15 @@ class LinkChanger {
     if (hold === undefined) return undefined;
     const has = (wanted: string): boolean => this.#attributes.some(({ name }) => name === wanted);
     const isOpaque = has('sandbox') && !keepsOrigin(this.#valueOf('sandbox'));
-    if (this.#tag === 'iframe' && (!isOpaque || has('srcdoc'))) return undefined;
+    if (this.#tag === 'iframe' && !isOpaque) return undefined;
+    if (this.#tag === 'iframe' && has('srcdoc')) {
+      // Without backtab's script, the frame would stay empty.
+      if (this.#changes.keptOrigin === undefined) return undefined;
+      const urls = withPunctuation(this.#valueOf('srcdoc')).match(/http:\/\/[\w.:-]+\//g);
+      return urls?.some((one) => this.#changeLink(one) !== one)
+        ? ['srcdoc', HELD_PREFIX]
+        : undefined;
+    }
     const url = withPunctuation(this.#valueOf(hold[0]));
     const isRelative = !this.#hasOtherBase && !/^([a-z][\w+.-]*:|\/\/|#|$)/.test(url);
     return isRelative || this.#changeLink(url) !== url ? hold : undefined;

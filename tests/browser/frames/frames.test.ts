@@ -1,5 +1,8 @@
 /** What browsers send past a service worker: written and sandboxed frames, objects, workers and more. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { assumption } from '../../support/assumption.ts';
@@ -7,11 +10,13 @@ import { Pages } from '../../support/pages.ts';
 import { browserSetting } from '../../support/settings.ts';
 import { becomes } from '../bundled-site/tab.ts';
 import { canned, inFrame, serveCanned, showFrame } from '../e2e/support/canned-site.ts';
+import { SocketServer } from '../e2e/support/socket-server.ts';
 
 const policy = (text: string): string => `Content-Security-Policy: ${text}\r\n`;
 const html = (body: string, headers = ''): string =>
   canned('text/html', `<!doctype html><body>${body}`, headers);
-const script = (code: string): string => canned('text/javascript', code);
+const CORS = 'Access-Control-Allow-Origin: *\r\n';
+const script = (code: string): string => canned('text/javascript', code, CORS);
 const svg = (content = '', headers = ''): string =>
   canned(
     'image/svg+xml',
@@ -27,9 +32,11 @@ const NEST = `(w = new Worker(location.origin + '/worker.js')).onmessage = w.one
 
 const responses = {
   '*': html('$REQUEST'),
-  '/a.css': canned('text/css', 'body { order: 3 }'),
+  '/a.css': canned('text/css', 'body { order: 3 }', CORS),
   '/a.js': script('ran = 1'),
-  '/a.svg': svg(),
+  '/a.svg': svg('', CORS),
+  '/photo.svg': svg(),
+  '/reader': html('<img src=/photo.svg onload=0>'),
   '/active.svg': svg('<script href="/a.js"/>'),
   '/inert.svg': svg('<script>ran = 1</script>', policy("script-src 'none'")),
   '/a.pdf': canned('application/pdf', '%PDF-'),
@@ -290,6 +297,20 @@ test("a sandboxed page cannot read the node's pages, or use its cookies", async 
   await logs('cannot load /page');
 });
 
+test("a sandboxed page's scripts get no file that CORS keeps from them", async () => {
+  for (const sandbox of ['', 'allow-scripts']) {
+    await visit('', `<iframe sandbox="${sandbox}" src=/reader></iframe>`);
+    await sees(`loads === 1 && String(it.srcdoc.includes('base64'))`, String(sandbox === ''));
+  }
+  await logs('send Access-Control-Allow-Origin');
+});
+
+test('a sandboxed srcdoc that needs no files is shown', async () => {
+  const text = `<a href=/next></a><script>parent.postMessage(document.links[0].href, '*')</script>`;
+  await visit('', `<iframe sandbox=allow-scripts srcdoc="${text}"></iframe>`);
+  await sees('got.at(-1)', `${url}next`);
+});
+
 test('a link that leaves a sandboxed copy is reported', async () => {
   await visit('', '<iframe sandbox=allow-scripts src=/mail-with-link></iframe>');
   await sees('loads', 1);
@@ -360,4 +381,46 @@ test('a page that removes all service workers and caches keeps its node and its 
   await logs('/own.js is not registered');
   await visit('next');
   await sees(`document.body.textContent.includes('Cookie: secret=1')`, true);
+});
+
+// These come last, because some workers above need theirs to be the only site.
+test('frames without a service worker reach other servers, and not the own address', async (t) => {
+  const listen = async (paths: Set<unknown>): Promise<number> => {
+    const server = createServer((request, response) => {
+      paths.add(request.url);
+      response.end();
+    });
+    t.after(() => server.close().closeAllConnections());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    // cast: it listens on TCP.
+    return (server.address() as AddressInfo).port;
+  };
+  const [atOwn, atOther] = [new Set(), new Set()];
+  const [own, other] = [await listen(atOwn), await listen(atOther)];
+  const content = (name: string): string =>
+    `<img src=http://127.0.0.1:${own}/${name} onerror=this.onerror=null;src='http://127.0.0.1:${other}/${name}'>`;
+  const body = `<iframe sandbox=allow-scripts srcdoc="${content('srcdoc')}"></iframe>
+    <iframe sandbox=allow-scripts srcdoc="<script>fetch('http://127.0.0.1:${own}/').catch(() => fetch('http://127.0.0.1:${other}/script'))</script>"></iframe>
+    <iframe src="data:text/html;base64,${btoa(content('data'))}"></iframe>`;
+  await showFrame(page, await serveCanned(page, { '*': html(body) }, 'guarded', own));
+  await run(`inner = document.body.appendChild(document.createElement('iframe')).contentWindow; ${write(content('written'))};
+    src = URL.createObjectURL(new Blob(["${content('blob')}"], { type: 'text/html' }));
+    document.body.append(Object.assign(document.createElement('iframe'), { sandbox: 'allow-scripts', src }));
+    document.body.append(Object.assign(document.createElement('iframe'), { sandbox: 'allow-scripts', srcdoc: "${content('inserted')}" }))`);
+  await becomes(
+    () => atOther,
+    new Set(['/blob', '/data', '/inserted', '/script', '/srcdoc', '/written']),
+  );
+  assert.deepEqual(atOwn, new Set());
+});
+
+test("a written frame's WebSocket reaches the node, also as a subclass", async (t) => {
+  const server = await SocketServer.start();
+  t.after(() => server.stop());
+  await showFrame(page, await server.serveAsNode(page));
+  const code = `class Own extends WebSocket { greet() { this.send(this instanceof WebSocket) } }
+    socket = new Own('ws://web:8080/'); socket.onopen = socket.greet; socket.onmessage = ({ data }) => (echo = data)`;
+  await run(`inner = document.body.appendChild(document.createElement('iframe')).contentWindow;
+    ${write(`<script>${code}</script>`)}`);
+  await sees('inner.echo', 'true');
 });

@@ -6,9 +6,10 @@ import type { Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { Copies, MISSING, nodeUrlOf, pathOf, replaceEach } from './copies.ts';
 import type { Realm } from './embedded.ts';
+import { GUARD_MARK, guardOf } from './guard.ts';
 import { intercept } from './intercept.ts';
 import { Overrides, sizeAttributes } from './overrides.ts';
-import { allows, guardOf, policyElement, type RequestKind } from './policies.ts';
+import { allows, policyElement, type RequestKind } from './policies.ts';
 
 /** The start tag of a script up to its URL, and that URL. */
 const SCRIPT = /(<script\s(?:[^>]*?\s)?src\s*=\s*)("[^"]*"|'[^']*'|[^\s>]+)/gi;
@@ -59,10 +60,12 @@ export class BlankDocument {
 
   /** Begins to watch the document. */
   start(): void {
+    const loaded = performance.getEntriesByType('resource').map(({ name }) => name);
+    const known = [document.querySelector(':root')?.outerHTML, ...loaded].join(' ');
     // A policy stays in force without its element.
     this.#document
       .querySelector('head')
-      ?.appendChild(policyElement(guardOf(this.#place)))
+      ?.appendChild(policyElement(guardOf(this.#place, known)))
       .remove();
     // The result of a `javascript:` URL is noticed only when it has loaded.
     if (this.#document.readyState === 'complete')
@@ -106,6 +109,7 @@ export class BlankDocument {
     const { images, baseURI } = this.#document;
     // `document.open` removes listeners.
     this.#listen(this.#document);
+    this.#document.addEventListener('securitypolicyviolation', this.#onblocked);
     for (const image of images) this.#watchImage(image);
     this.#overrides.dropRemoved();
     this.#overrides.keepImageSizes();
@@ -125,6 +129,11 @@ export class BlankDocument {
     for (const type of ['load', 'error']) target.addEventListener(type, this.#onsettled, true);
   }
 
+  readonly #onblocked = ({ originalPolicy, blockedURI }: SecurityPolicyViolationEvent): void => {
+    if (originalPolicy.includes(GUARD_MARK) && !this.#isOfNode(blockedURI))
+      this.#refuse(blockedURI, "name that server anywhere in the page's HTML");
+  };
+
   /** Hides what the real network has answered to an element, and gives it a copy. */
   readonly #onsettled = (event: Event): void => {
     // cast: only such elements get these events.
@@ -138,10 +147,7 @@ export class BlankDocument {
     const isSheet = localName === 'link' && element.relList.contains('stylesheet');
     const url = isSheet ? element.href : element.currentSrc || element.src || '';
     if (isSheet) this.#overrides.keepImageSizes();
-    if (!this.#isOfNode(url)) {
-      if (url.startsWith('http:')) this.#refuse(url, 'use https: for other servers');
-      return false;
-    }
+    if (!this.#isOfNode(url)) return false;
     if (isSheet) void this.#style(element, url);
     else if (localName === 'script') this.#run(element);
     else if (localName === 'img') void this.#show(element, url);

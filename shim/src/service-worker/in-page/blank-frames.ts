@@ -53,14 +53,13 @@ export function serveBlankFrames(
     if (realm.navigator.serviceWorker.controller === null)
       new BlankDocument(realm, place, policiesOf(policies)).start();
     moveLinks(realm, onNode);
-    const PageSocket = WebSocket;
-    // The window may get another document.
-    realm.WebSocket = new Proxy(realm.WebSocket, {
-      construct: (own, args: [string], subclass): object =>
-        // cast: constructors return objects.
-        realm.document === inner
-          ? new PageSocket(...args)
-          : (Reflect.construct(own, args, subclass) as object),
+    const [ofPage, own] = [WebSocket, realm.WebSocket];
+    Object.defineProperty(realm, 'WebSocket', {
+      // The window may get another document.
+      get: () => (realm.document === inner ? ofPage : own),
+      set(value: unknown) {
+        Object.defineProperty(realm, 'WebSocket', { value, writable: true });
+      },
     });
     watch(realm);
   };

@@ -6,6 +6,7 @@ import { belowSite, BLOB_PATH, linkBelowSite, type Place } from '../root-paths.t
 import { warn } from '../warnings.ts';
 import { isBlank, serveBlankFrames } from './blank-frames.ts';
 import { trackBlobs } from './blob-urls.ts';
+import { guardedUrl } from './guard.ts';
 import { intercept, translated } from './intercept.ts';
 import { objects } from './objects.ts';
 import { allows, policiesOf } from './policies.ts';
@@ -36,15 +37,21 @@ export function keepElementsOnNode(place: Place, policies: string): void {
 
   const onNode = (url: string): string => linkBelowSite(place, url);
   const blobPrefix = place.siteUrl + BLOB_PATH;
+  /** The last result for each frame, which is looked at after every change of the page. */
+  const guarded = new WeakMap<Element, string>();
+  const guard = (frame: Element, url: string): string => {
+    const result = guarded.get(frame) === url ? url : guardedUrl(place, url);
+    guarded.set(frame, result);
+    return result;
+  };
   const sourceOf = <T>(frame: Element, url: T): T | string => {
     if (isBlank(url)) return url;
+    if (/^data:[\w/+]*(ht|x)ml/i.test(String(url))) return guard(frame, String(url));
+    const moved = translated(ofBlob(url, 'text/html'), onNode);
     // A frame without an origin cannot reach the service worker. Its sandbox may be set after its URL.
-    if (!isOpaque(frame)) return translated(ofBlob(url, 'text/html'), onNode);
-    return String(url).startsWith(blobPrefix)
-      ? String(url)
-          .slice(blobPrefix.length)
-          .replace(/&[^#]*/, '')
-      : translated(url, onNode);
+    if (!isOpaque(frame) || !String(moved).startsWith(blobPrefix)) return moved;
+    const blob = String(moved).slice(blobPrefix.length);
+    return guard(frame, blob.replace(/&[^#]*/, ''));
   };
   const { prototype } = HTMLIFrameElement;
   intercept(prototype, 'setAttribute', (args, frame) => {
@@ -58,8 +65,9 @@ export function keepElementsOnNode(place: Place, policies: string): void {
   const look = (frame: Element): void => {
     const url = (frame.localName.endsWith('frame') && frame.getAttribute('src')) || '';
     // Its copy replaces the request.
-    if (isOpaque(frame) && !url.startsWith(blobPrefix)) return;
-    if (sourceOf(frame, url) !== url) frame.setAttribute('src', sourceOf(frame, url));
+    if (isOpaque(frame) && !url.startsWith(blobPrefix) && !/^(blob|data):/i.test(url)) return;
+    const wanted = sourceOf(frame, url);
+    if (wanted !== url) frame.setAttribute('src', wanted);
   };
   serveBlankFrames(place, policies, [
     { look },

@@ -20,12 +20,27 @@ const { attachShadow } = Element.prototype;
 /** The latest work for each element that is waiting for its content. */
 const waiting = new WeakMap<Element, unknown>();
 
+/** What resolves each frame's {@link nextLoad}. */
+const onloads = new WeakMap<Element, () => void>();
+
+/** How long that waits, in milliseconds. A lazy frame may never load. */
+const LOAD_PATIENCE_MS = 500;
+
+/** Resolves when a frame has loaded, also if its event is held. */
+export function nextLoad(frame: Element): Promise<void> {
+  return new Promise((resolve) => {
+    onloads.set(frame, resolve);
+    setTimeout(resolve, LOAD_PATIENCE_MS);
+  });
+}
+
 /** Watches a window's document, and the shadow trees that its scripts attach. */
 export function watchEmbedded(realm: Realm, watchers: readonly Watcher[]): void {
   const onsettled = (event: Event): void => {
     // cast: only elements and the document get these events.
     const element = event.target as HTMLElement;
     if (!event.isTrusted || !SELECTOR.split(', ').includes(element.localName)) return;
+    onloads.get(element)?.();
     if (waiting.has(element)) event.stopImmediatePropagation();
     else if (event.type === 'load') for (const each of watchers) each.loaded?.(element, event);
   };

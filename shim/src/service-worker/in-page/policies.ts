@@ -1,5 +1,4 @@
 /** Reads Content-Security-Policies, so that a copy is made only where the browser would have loaded the original. */
-import { ownHosts, type Place } from '../root-paths.ts';
 
 /** The directives for each kind of request that count before `default-src`, in order. */
 const directives = {
@@ -14,29 +13,6 @@ const directives = {
 };
 
 export type RequestKind = keyof typeof directives;
-
-/**
- * The policy for a document that has no service worker. A server's own address has `http:`, and may be that of the
- * visitor's machine. No policy can forbid a single address.
- */
-export function guardOf({ scope, siteUrl }: Place): string {
-  const others = scope.startsWith('https:') ? secureHostsBut(ownHosts(siteUrl)[0]) : 'https:';
-  return `default-src 'self' ${others} wss: data: blob: 'unsafe-inline' 'unsafe-eval'`;
-}
-
-/** Below HTTPS the browser upgrades an address first, unless it is a loopback one. Its port or its domain remains. */
-function secureHostsBut(own: string): string {
-  if (/^(127\.|localhost(:|$))/.test(own)) return 'https:';
-  if (/:\d+$/.test(own)) return 'https://*';
-  const letters = Array.from('abcdefghijklmnopqrstuvwxyz');
-  const domains = letters
-    .flatMap((first) => letters.map((second) => first + second))
-    .concat('com org net edu gov info biz app dev cloud xyz'.split(' '));
-  // A public name is not the visitor's machine.
-  if (domains.some((domain) => own.endsWith(`.${domain}`))) return 'https:';
-  // A source without a scheme would get `about:` in Firefox.
-  return domains.map((domain) => `https://*.${domain}:*`).join(' ');
-}
 
 /** The policies of a page's header and of its `<meta>` elements. */
 export function policiesOf(header: string, page = document): string[] {

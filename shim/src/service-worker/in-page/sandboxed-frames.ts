@@ -2,11 +2,11 @@
  * A frame whose `sandbox` lacks `allow-same-origin` has no origin, and so no service worker. It gets a copy of its
  * page as `srcdoc`, which stays in that sandbox.
  */
-import { HELD_PAGE, keepsOrigin } from '../held-elements.ts';
+import { HELD_PAGE, HELD_PREFIX, keepsOrigin } from '../held-elements.ts';
 import type { Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { nodeUrlOf, pathOf } from './copies.ts';
-import { showLater, stopWaiting, type Watcher } from './embedded.ts';
+import { nextLoad, showLater, stopWaiting, type Watcher } from './embedded.ts';
 import { allows, directiveOf, policiesOf } from './policies.ts';
 import { SealedPage } from './sealed-page.ts';
 
@@ -38,8 +38,10 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
 
   const fill = async (frame: HTMLElement, state: State): Promise<void> => {
     const set = (name: string, value: string): void => {
-      const [original] = state.changed.get(name) ?? [frame.getAttribute(name)];
-      frame.setAttribute(name, value);
+      const [original] = state.changed.get(name) ?? [
+        name === 'srcdoc' ? state.srcdoc : frame.getAttribute(name),
+      ];
+      if (frame.getAttribute(name) !== value) frame.setAttribute(name, value);
       state.changed.set(name, [original, value]);
       state.srcdoc = frame.getAttribute('srcdoc');
     };
@@ -52,6 +54,8 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
     // An editor would save the copy.
     if (page === undefined || frame.isContentEditable) {
       if (state.changed.delete('srcdoc')) frame.removeAttribute('srcdoc');
+      else if (written !== null && !frame.hasAttribute('srcdoc'))
+        frame.setAttribute('srcdoc', written);
       state.srcdoc = written;
       if (page === undefined) return;
       throw new Error('it is in editable content');
@@ -59,7 +63,9 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
     // This cancels a request to the real network.
     set('srcdoc', HELD_PAGE);
     const tokens = (): string[] => frame.getAttribute('sandbox')?.toLowerCase().match(/\S+/g) ?? [];
-    await showLater(frame, page.seal(inherited, tokens().includes('allow-scripts')), (html) => {
+    const sealed = page.seal(inherited, tokens().includes('allow-scripts'));
+    // Chromium can leave a frame empty that gets two values of `srcdoc` at once.
+    await showLater(frame, Promise.all([sealed, nextLoad(frame)]), ([html]) => {
       // In a `<meta>` element, this directive has no effect.
       const kept = tokens().filter((token) =>
         page.policies.every((policy) => directiveOf(policy, 'sandbox')?.includes(token) ?? true),
@@ -86,7 +92,9 @@ export function sandboxedFrames(place: Place, header: string): Watcher {
         frame.setAttribute(name, original ?? HELD_PAGE);
       }
       if (!isOpaque(frame) && isCopy(frame.getAttribute('srcdoc'))) frame.removeAttribute('srcdoc');
-      const state = { changed: new Map(), srcdoc: frame.getAttribute('srcdoc') };
+      const held = isOpaque(frame) ? frame.getAttribute(`${HELD_PREFIX}srcdoc`) : null;
+      frame.removeAttribute(`${HELD_PREFIX}srcdoc`);
+      const state = { changed: new Map(), srcdoc: frame.getAttribute('srcdoc') ?? held };
       states.set(frame, state);
       if (!isOpaque(frame)) return;
       fill(frame, state).catch((error: unknown) => {

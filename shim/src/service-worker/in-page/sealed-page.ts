@@ -1,14 +1,15 @@
 /**
  * A copy of a page that needs no service worker, because it has the node's files as `data:` URLs. A document without
  * an origin cannot load `blob:` URLs. The page is not trusted and can read its copy, so its files are fetched without
- * cookies, only from its own site, and only if they are what an element could load.
+ * cookies, only from its own site, and only if they are what an element could load. If it has scripts, it gets only
+ * what CORS lets them read.
  */
 import { linkBelowSite, type Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { Copies, CSS_URL, dataUrlOf, nodeUrlOf, pathOf, replaceEach } from './copies.ts';
+import { guardOf, namesOwnAddress } from './guard.ts';
 import {
   allows,
-  guardOf,
   policiesOf,
   policiesOfResponse,
   policyElement,
@@ -32,6 +33,9 @@ const files: readonly (readonly [selector: string, attribute: string, kind: Requ
 /** The types that the page may get. Servers often know none for fonts. */
 const PUBLIC_TYPE = /^(image|audio|video|font)\/|^text\/(css|vtt)|^\w+\/(x-)?(javascript|font)/;
 
+/** What can run a script. A page without it gets a policy that forbids scripts, in case this misses one. */
+const ACTIVE = /<(script|i?frame|object|embed)|\bon[a-z]+\s*=|javascript:/i;
+
 /** The browser's own property, which leaves node URLs as they are. */
 const outerHtml = Object.getOwnPropertyDescriptor(Element.prototype, 'outerHTML');
 
@@ -54,16 +58,19 @@ export class SealedPage {
   static ofText(place: Place, html: string, base: string): SealedPage | undefined {
     const attributes = /\s(?:src|srcset|href|poster|background)\s*=\s*["']?([^\s"'>]*)/gi;
     const names = [...html.matchAll(attributes), ...html.matchAll(CSS_URL)];
-    if (!names.some((match) => nodeUrlOf(place, match.findLast(Boolean), base))) return undefined;
+    const hasFiles = names.some((match) => nodeUrlOf(place, match.findLast(Boolean), base));
+    if (!hasFiles && !namesOwnAddress(place, html)) return undefined;
     const page = new SealedPage(place, base);
     page.#text = html;
     return page;
   }
 
   /** Resolves to the copy's HTML. @param inherited - the policies that `srcdoc` gets from the page around it */
-  async seal(inherited: readonly string[], runsScripts: boolean): Promise<string> {
+  async seal(inherited: readonly string[], allowsScripts: boolean): Promise<string> {
     const place = this.#place;
-    const page = parse(this.#text ?? (await this.#fetch()));
+    const text = this.#text ?? (await this.#fetch());
+    const page = parse(text);
+    const runsScripts = allowsScripts && ACTIVE.test(text);
     const written = page.querySelector('base[href]')?.getAttribute('href') ?? '';
     const base = URL.parse(written, this.#url)?.href ?? this.#url;
     const own = [...this.policies, ...policiesOf('', page), ...(this.#text ? inherited : [])];
@@ -77,6 +84,12 @@ export class SealedPage {
         throw this.#refuse(url, `add data: to the Content-Security-Policy's ${kind}-src`);
       const response = await fetch(url, { credentials: 'omit', referrer: '' });
       const blob = await response.blob();
+      const readers = response.headers.get('access-control-allow-origin');
+      if (runsScripts && readers !== '*' && readers !== 'null')
+        throw this.#refuse(
+          url,
+          'its scripts could read the copy. If they may, send Access-Control-Allow-Origin: *',
+        );
       const isPublic =
         PUBLIC_TYPE.test(blob.type) || /^(wOF|OTTO|\0.\0\0)/.test(await blob.slice(0, 4).text());
       if (response.ok && isPublic) return blob;
@@ -124,9 +137,10 @@ export class SealedPage {
       );
     }
     await Promise.all(work);
-    if (runsScripts && page.scripts.length > 0)
+    if (runsScripts)
       this.#refuse('what its scripts request', 'send it with postMessage, if they need any');
-    page.head.prepend(...[guardOf(place), ...this.policies].map(policyElement));
+    const guard = guardOf(place, text) + (runsScripts ? '' : "; script-src 'none'");
+    page.head.prepend(...[guard, ...this.policies].map(policyElement));
     return `<!doctype html>${String(outerHtml?.get?.call(page.documentElement))}`;
   }
 

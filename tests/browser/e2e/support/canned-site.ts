@@ -16,13 +16,14 @@ export function serveCanned(
   page: Evaluator,
   responses: Record<string, string>,
   nodeName = 'web',
+  nodePort = 80,
 ): Promise<string> {
   return page.evaluate(
-    async (url, byPath, name) => {
+    async (url, byPath, name, port) => {
       // cast: the package that the page serves is the one whose types are imported above.
       const { network } = (await import(url)) as typeof backtab;
       const sockets = network('canned', { name });
-      const listening = new sockets.TCPServerSocket('0.0.0.0', { localPort: 80 });
+      const listening = new sockets.TCPServerSocket('0.0.0.0', { localPort: port });
       const { readable: connections } = await listening.opened;
       const answer = async (socket: backtab.TCPSocket): Promise<void> => {
         const { readable, writable } = await socket.opened;
@@ -36,11 +37,12 @@ export function serveCanned(
         await writer.close();
       };
       void connections.pipeTo(new WritableStream({ write: (socket) => void answer(socket) }));
-      return sockets.url(name, 80, { scripts: true });
+      return sockets.url(name, port, { scripts: true });
     },
     PACKAGE,
     responses,
     nodeName,
+    nodePort,
   );
 }
 
