@@ -28,6 +28,12 @@ async function serve(page: Page, ...names: string[]): Promise<void> {
         ([path, text]) => [path, new TextEncoder().encode(text)] as const,
       );
       for (const name of servers) {
+        // A closed tab's node can outlive it for longer than its successor waits for the name.
+        await navigator.locks.request(
+          `backtab/1/name/sites/${name}`,
+          { signal: AbortSignal.timeout(60_000) },
+          () => undefined,
+        );
         const node = spawn({
           ...{ program, args: ['80', '/www'], network: 'sites', name },
           files: Object.fromEntries(encoded),
