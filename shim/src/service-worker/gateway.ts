@@ -12,6 +12,7 @@ import type { Cookies } from './cookies.ts';
 import { downloadName, saveAs } from './downloads.ts';
 import { forbidsScripts, losesOrigin } from './held-elements.ts';
 import { findHostLinks } from './host-links.ts';
+import { isFirefox } from './link-kinds.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
 import { allowOwnAddress, LOOPBACK_GUARD } from './policies.ts';
 import { referrerOf } from './referrers.ts';
@@ -129,6 +130,8 @@ interface Server {
 export class Gateway {
   readonly #options: GatewayOptions;
   readonly #servers = new Map<string, Server>();
+  /** Whether each site had a home page when its latest page or worker was loaded. */
+  readonly #bundled = new Map<string, Promise<boolean>>();
   /** The assignments to `document.cookie` so far, which later requests wait for. */
   #assigned: Promise<unknown> = Promise.resolve();
 
@@ -149,7 +152,7 @@ export class Gateway {
     context: RequestContext = {},
   ): Promise<Response> {
     const { signal = request.signal } = context;
-    const { host, cookies, mayRunScripts, isBundled } = this.#options;
+    const { host, cookies, mayRunScripts } = this.#options;
     const assignment = request.headers.get(ASSIGNMENT_HEADER);
     if (assignment !== null) {
       await this.#assign(site, [[path, decodeURIComponent(assignment)]], context);
@@ -203,10 +206,14 @@ export class Gateway {
         await this.#announce(site, context);
       const mayRun = !isPassive(request) && (await mayRunScripts(site));
       const scripts = mayRun ? { cookies: await cookies.forScripts(site) } : undefined;
-      const isGuarded = mayRun && isLoopback(site.hostname ?? '') && (await isBundled(site));
+      const isBundled = await this.#isBundled(site, request);
       signal.throwIfAborted();
-      const answer = this.#responseOf(site, path, request, response, stream, scripts, context);
-      if (isGuarded) answer.headers.append('content-security-policy', LOOPBACK_GUARD);
+      const answer = this.#responseOf(site, path, request, response, stream, scripts, {
+        ...context,
+        isBundled,
+      });
+      if (mayRun && isBundled && isLoopback(site.hostname ?? ''))
+        answer.headers.append('content-security-policy', LOOPBACK_GUARD);
       return answer;
     } catch (error) {
       // Nobody will read the response, and its connection would count as busy for ever.
@@ -268,14 +275,14 @@ export class Gateway {
    * @param query - what follows {@link BLOB_PATH}
    */
   async #blobPage(site: Site, query: string, isWorker: boolean): Promise<Response> {
-    const { cookies, mayRunScripts } = this.#options;
+    const { cookies, mayRunScripts, isBundled } = this.#options;
     const blob = await (await fetch(query.replace(/&.*/, ''))).blob();
     // A worker's blob needs no type.
     const headers = new Headers({ 'content-type': isWorker ? 'text/javascript' : blob.type });
     for (const policies of new URLSearchParams(query).getAll('policy'))
       headers.append('content-security-policy', safePolicies(policies));
     const mayRun = await mayRunScripts(site);
-    this.#setPolicies(site, headers, mayRun);
+    this.#setPolicies(site, headers, mayRun, await isBundled(site));
     if (!mayRun || isWorker) return new Response(blob, { headers });
     const additions = this.#additionsFor(site, headers, {
       cookies: await cookies.forScripts(site),
@@ -284,6 +291,14 @@ export class Gateway {
       changeLinks(blob.stream(), { link: (link) => link, policy: (policy) => policy }, additions),
       { headers },
     );
+  }
+
+  #isBundled(site: Site, request: Request): Promise<boolean> {
+    const key = urlOf('', site);
+    const known = isPassive(request) ? this.#bundled.get(key) : undefined;
+    const isBundled = known ?? this.#options.isBundled(site);
+    this.#bundled.set(key, isBundled);
+    return isBundled;
   }
 
   #serverOf(site: Site): Server {
@@ -330,9 +345,9 @@ export class Gateway {
     response: HttpResponse,
     stream: ByteStream,
     scripts: Scripts | undefined,
-    { onhostlinks }: RequestContext,
+    { onhostlinks, isBundled }: RequestContext & { readonly isBundled: boolean },
   ): Response {
-    const { scope, isBundled } = this.#options;
+    const { scope } = this.#options;
     const place = { scope, siteUrl: urlOf(scope, site) };
     const isNavigation = request.mode === 'navigate';
     const headers = headersOf(response, !isNavigation && request.destination === '');
@@ -341,9 +356,11 @@ export class Gateway {
     const toLink = (link: string): string => linkOf(scope, site, link);
     const refresh = headers.get('refresh');
     if (refresh !== null) headers.set('refresh', changeRefresh(refresh, toLink));
-    this.#setPolicies(site, headers, scripts !== undefined);
+    this.#setPolicies(site, headers, scripts !== undefined, isBundled);
     // All nodes have the same URL for a root path, so the browser's memory cache would mix them up.
-    if (request.destination !== '' && !request.url.startsWith(scope)) {
+    // A bundle has its own service worker, though, for which Chromium keeps a separate cache.
+    const hasOwnCache = isBundled && !isFirefox && request.destination !== 'script';
+    if (request.destination !== '' && !request.url.startsWith(scope) && !hasOwnCache) {
       headers.set('cache-control', 'no-store');
     }
     const { status } = response;
@@ -359,11 +376,10 @@ export class Gateway {
     }
     const isHtml = /html/i.test(headers.get('content-type') ?? '');
     // During development, the web host can have the server's own address.
-    if (body !== null && isHtml && !ownHosts(place.siteUrl).includes(new URL(scope).host)) {
-      body = findHostLinks(body, scope, async (urls) => {
-        if (await isBundled(site)) await onhostlinks?.(urls);
-      });
-    }
+    const hasHostLinks =
+      isBundled && isHtml && !ownHosts(place.siteUrl).includes(new URL(scope).host);
+    if (body !== null && hasHostLinks && onhostlinks)
+      body = findHostLinks(body, scope, onhostlinks);
     if (body !== null && isNavigation && isPage(status, headers)) {
       headers.delete('content-length');
       // The added script is not well-formed XML, so it would break an XHTML page.
@@ -378,12 +394,13 @@ export class Gateway {
         if (!adds || forbidsScripts(policies))
           say(`cannot show its <${tag}>, which needs an HTML page that may run scripts`);
       };
+      const isOwnBlocked = !isBundled && isMixed(scope, site);
       body = changeLinks(
         body,
         {
           link: toLink,
           policy: (policy) => allowOwnAddress(place, policy),
-          keptOrigin: scripts && originOf(site),
+          keptOrigin: scripts && (isOwnBlocked ? new URL(scope).origin : originOf(site)),
           onheld,
         },
         adds ? this.#additionsFor(site, headers, scripts) : undefined,
@@ -395,7 +412,7 @@ export class Gateway {
   }
 
   /** Adapts the server's policies to the browser's addresses, and adds the gateway's own. */
-  #setPolicies(site: Site, headers: Headers, mayRunScripts: boolean): void {
+  #setPolicies(site: Site, headers: Headers, mayRunScripts: boolean, isBundled: boolean): void {
     const { scope } = this.#options;
     for (const name of policyHeaders) {
       const policies = headers.get(name);
@@ -403,9 +420,7 @@ export class Gateway {
         headers.set(name, allowOwnAddress({ scope, siteUrl: urlOf(scope, site) }, policies));
     }
     // A request for the server's own address is then no mixed content, and reaches the service worker.
-    const isMixed =
-      scope.startsWith('https:') && !/^(localhost|127\.0\.0\.1)$/.test(site.hostname ?? '');
-    const upgrade = isMixed ? '; upgrade-insecure-requests' : '';
+    const upgrade = isBundled && isMixed(scope, site) ? '; upgrade-insecure-requests' : '';
     headers.append(
       'content-security-policy',
       SANDBOX + (mayRunScripts ? ' allow-scripts' : '') + upgrade,
@@ -443,6 +458,11 @@ export class Gateway {
       importMap: `<script nonce="${nonce}" type="importmap">${JSON.stringify({ imports })}</script><script nonce="${nonce}">${REMOVE_MAP}</script>`,
     };
   }
+}
+
+/** Whether the browser takes the server's own address for mixed content. */
+function isMixed(scope: string, { hostname = '' }: Site): boolean {
+  return scope.startsWith('https:') && !['localhost', '127.0.0.1'].includes(hostname);
 }
 
 /** Whether the body has arrived whole, and is small as the page gets it. */

@@ -5,7 +5,7 @@
 import { Tokenizer } from 'htmlparser2';
 import { binaryString, bytesOf } from '../net/http/byte-strings.ts';
 import { HELD_PREFIX, holds, keepsOrigin } from './held-elements.ts';
-import { BROWSER_RELATION, sameOriginTags } from './link-kinds.ts';
+import { BROWSER_RELATION, isFirefox, sameOriginTags } from './link-kinds.ts';
 
 /** The attributes with one URL. */
 const linkAttributes = ['href', 'xlink:href', 'src', 'action', 'formaction'];
@@ -46,7 +46,7 @@ export interface Changes {
   readonly link: (url: string) => string;
   /** Gets the Content-Security-Policy of a `<meta>` element. */
   readonly policy: (policy: string) => string;
-  /** The server's own origin. If it is given, the resources there and at root paths keep their addresses. */
+  /** If it is given, the resources at this origin and at root paths keep their addresses. */
   readonly keptOrigin?: string | undefined;
   /** If it is given, the elements of `held-elements.ts` are held, and it gets each one's tag. */
   readonly onheld?: (tag: string) => void;
@@ -249,7 +249,9 @@ class LinkChanger {
     if (tag === 'link' && BROWSER_RELATION.test(this.#valueOf('rel'))) return this.#changeLink;
     const url = withPunctuation(this.#valueOf(name));
     const isOwn = `${url}/`.replace(/^\/\//, 'http://').startsWith(`${keptOrigin}/`);
-    const isKept = ROOT_PATH.test(url) || (isOwn && !sameOriginTags.includes(tag));
+    // In Firefox, an image of another origin taints a canvas, even if the service worker has answered.
+    const needsOrigin = sameOriginTags.includes(tag) || (isFirefox && tag === 'img');
+    const isKept = ROOT_PATH.test(url) || (isOwn && !needsOrigin);
     return isKept ? undefined : this.#changeLink;
   }
 

@@ -8,6 +8,9 @@ import { inOrigin, ownHosts, type Place } from './root-paths.ts';
 /** The directives for requests that the service worker receives. */
 const ROUTED = /^\s*(default|connect|font|img|media|script|style)-src(-elem)?\s/i;
 
+/** In a `<meta>` element, the semicolon of a character reference does not end a directive. */
+const DIRECTIVE = /(?:&#?\w+;|[^;,])+/g;
+
 /** The sources of frames that cannot be a loopback address, with the names that development servers have. */
 const ELSEWHERE = "'self' https: blob: data: http://*.localhost:* http://*.test:*";
 
@@ -19,6 +22,22 @@ export const LOOPBACK_GUARD =
   `frame-src ${ELSEWHERE} mailto: tel:; object-src ${ELSEWHERE}` +
   (isFirefox ? `; media-src ${ELSEWHERE}` : '');
 
+/** Frames and objects would load from the real server of that address, so they keep the unchanged `default-src`. */
+function withUnrouted(policy: string): string {
+  const directives = (policy.match(DIRECTIVE) ?? []).map((one) => one.trim().split(/\s+/));
+  const sourcesOf = (wanted: string): string | undefined =>
+    directives
+      .find(([name]) => name?.toLowerCase() === wanted)
+      ?.slice(1)
+      .join(' ');
+  const sources = sourcesOf('default-src') ?? '';
+  if (!/\bself\b/i.test(sources)) return policy;
+  const missing = [['frame-src', 'child-src'], ['object-src']].filter((names) =>
+    names.every((name) => sourcesOf(name) === undefined),
+  );
+  return [policy, ...missing.map(([name]) => `${name} ${sources}`)].join('; ');
+}
+
 /** Makes policies that allow the server, as `'self'` or by its address, allow its other spellings too. */
 export function allowOwnAddress(place: Place, policies: string): string {
   const [host] = ownHosts(place.siteUrl);
@@ -27,8 +46,7 @@ export function allowOwnAddress(place: Place, policies: string): string {
   const schemes = root.startsWith('https:') ? ['http', 'https'] : ['http'];
   const escaped = (url: string): string =>
     url.replace(/[;,'"]/g, (one) => `%${one.charCodeAt(0).toString(16)}`);
-  // In a `<meta>` element, the semicolon of a character reference does not end a directive.
-  return policies.replace(/(?:&#?\w+;|[^;,])+/g, (directive) =>
+  return policies.replace(/[^,]+/g, withUnrouted).replace(DIRECTIVE, (directive) =>
     directive.replace(/(?<=\S\s+)\S+/g, (source) => {
       if (/^('|&#0*39;|&#x27;|&apos;)self\1$/i.test(source) && ROUTED.test(directive))
         return [source, ...schemes.map((scheme) => `${scheme}://${host}`)].join(' ');

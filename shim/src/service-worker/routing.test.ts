@@ -44,7 +44,14 @@ test('a link to the hostname with HTTPS leads to the real site', () => {
 test('a policy allows the other spellings of the server only where it allows the server', () => {
   const own = 'http://shop.test https://shop.test';
   for (const [policy, expected = policy] of [
-    ["default-src 'self'; img-src 'none'", `default-src 'self' ${own}; img-src 'none'`],
+    [
+      "default-src 'self'; img-src 'none'",
+      `default-src 'self' ${own}; img-src 'none'; frame-src 'self'; object-src 'self'`,
+    ],
+    [
+      "default-src 'self'; child-src; object-src a",
+      `default-src 'self' ${own}; child-src; object-src a`,
+    ],
     ['img-src &#39;self&#39;', `img-src &#39;self&#39; ${own}`],
     ['script-src shop.test/js/', `script-src shop.test/js/ ${root}js/ ${siteUrl}js/`],
     ['report-uri http://shop.test/a', `report-uri ${siteUrl}a`],

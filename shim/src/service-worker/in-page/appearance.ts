@@ -20,9 +20,11 @@ function changeGetter<T extends object>(
 export function shareOrigin({ siteUrl }: Place): void {
   const own = `http://${ownHosts(siteUrl)[0]}/`;
   for (const { prototype } of [URL, HTMLAnchorElement]) {
+    // A subclass may build its own `href` from these parts.
+    const href = Object.getOwnPropertyDescriptor(prototype, 'href');
     for (const name of ['origin', 'protocol', 'host', 'hostname', 'port'] as const)
-      changeGetter(prototype, name, (value, { href }) =>
-        href.startsWith(own) ? location[name] : value,
+      changeGetter(prototype, name, (value, url) =>
+        String(href?.get?.call(url)).startsWith(own) ? location[name] : value,
       );
   }
 }
@@ -38,11 +40,13 @@ export function restoreMarkup({ siteUrl }: Place): void {
     // The gateway leaves these alone, so such a server writes node URLs itself.
     const sheets = `link[rel=stylesheet]:is([href^="${siteUrl}"], [href^="${pathname}"])`;
     if (document.querySelector(sheets) !== null) return html;
-    return html.replace(/<[a-z]+ [^>]*>/g, (tag) =>
-      tag.replace(/(?<= (?:href|src|(?:form)?action)=")[^"]*/g, (url) => {
-        if (url.startsWith(pathname)) return url.slice(pathname.length - 1);
-        return url.startsWith(siteUrl) ? own + url.slice(siteUrl.length) : url;
-      }),
+    return html.replace(/<[a-z][\w-]* (?:"[^"]*"|[^"<>])*>/g, (tag) =>
+      tag.replace(/(?<= (?:(?:xlink:)?href|src|data|ping|(?:form)?action)=")[^"]*/g, (urls) =>
+        urls.replace(/\S+/g, (url) => {
+          if (url.startsWith(pathname)) return url.slice(pathname.length - 1);
+          return url.startsWith(siteUrl) ? own + url.slice(siteUrl.length) : url;
+        }),
+      ),
     );
   };
   changeGetter(Element.prototype, 'innerHTML', restore);

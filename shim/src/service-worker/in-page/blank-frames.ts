@@ -10,6 +10,7 @@ import { watchEmbedded, type Realm, type Watcher } from './embedded.ts';
 import { intercept, translated } from './intercept.ts';
 import { move } from './links.ts';
 import { allows, policiesOf } from './policies.ts';
+import { knownAs, showStandIns, standInFor } from './pop-ups.ts';
 import { isOpaque } from './sandboxed-frames.ts';
 
 /** How often a pop-up without a URL is checked for a page, in milliseconds. No event announces one. */
@@ -167,14 +168,16 @@ export function serveBlankFrames(
     const open = realm.open.bind(realm);
     realm.open = (url, ...rest) => {
       const opened = open(translated(url, onNode), ...rest);
-      if (opened === null || !isBlank(url)) return opened;
+      if (opened === null || !isBlank(url)) return knownAs(opened);
       serve(opened);
       followPopUp(opened);
-      return opened;
+      const isEmptyPopUp = opened.parent === opened && documentOf(opened)?.URL === 'about:blank';
+      return isEmptyPopUp ? standInFor(opened, onNode) : knownAs(opened);
     };
     forwardOpen(realm);
   };
   watch(window);
+  showStandIns();
 }
 
 /** Keeps the links and forms of such a window on the node. */

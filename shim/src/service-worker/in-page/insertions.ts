@@ -3,10 +3,11 @@
  * hears of it. These hooks move their addresses first.
  */
 import { BROWSER_RELATION, sameOriginTags } from '../link-kinds.ts';
-import { inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
+import { belowSite, inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
 import { intercept, interceptSetter, translated } from './intercept.ts';
 
 const tags = ['frame', 'iframe', 'link', ...sameOriginTags];
+const selector = tags.join();
 const attributes = ['data', 'href', 'src', 'xlink:href'];
 
 const anyTag = new RegExp(`<(${tags.join('|')})\\s`, 'i');
@@ -18,18 +19,23 @@ const ATTRIBUTE = /(([^\s=]+)\s*=\s*)("[^"]*"|'[^']*'|[^\s>]*)/g;
 
 /** Moves frames and the like to the node, in the elements and the HTML that scripts add to the document. */
 export function moveBeforeInsertion(place: Place): void {
+  const ownOnNode = (url: string): string =>
+    inOrigin(place, url) === url ? url : belowSite(place, url);
+  /** Replaces only the root of a URL, so that `restoreMarkup` can give an editor its text back. */
   const moved = (tag: string, relation: string, url: string): string => {
-    if (!/^(https?:)?\//i.test(url) || (tag === 'link' && !BROWSER_RELATION.test(relation)))
-      return url;
-    const spelling = tag.endsWith('frame') ? linkBelowSite : inOrigin;
-    const result = translated(url, (one) => spelling(place, one));
-    return result !== url && /^\/(?!\/)/.test(url) ? result.slice(location.origin.length) : result;
+    const [root] = /^(?:(?:https?:)?\/\/[^/?#]+\/?|\/)/i.exec(url) ?? [];
+    if (root === undefined || (tag === 'link' && !BROWSER_RELATION.test(relation))) return url;
+    const spelling = (one: string): string =>
+      tag.endsWith('frame') ? linkBelowSite(place, one) : ownOnNode(one);
+    const result = translated(url, spelling);
+    const onNode = place.siteUrl + url.slice(root.length);
+    if (result === url || URL.parse(onNode)?.href !== result) return result;
+    return root === '/' ? onNode.slice(location.origin.length) : onNode;
   };
 
   // Media load outside the document too.
   const moveSource = (args: unknown[], tag: string): void => {
-    if (args.length > 0 && tags.includes(tag))
-      args.push(translated(args.pop(), (url) => inOrigin(place, url)));
+    if (args.length > 0 && tags.includes(tag)) args.push(translated(args.pop(), ownOnNode));
   };
   intercept(window, 'Audio', (args) => moveSource(args, 'audio'));
   for (const { prototype } of [HTMLMediaElement, HTMLSourceElement, HTMLTrackElement]) {
@@ -46,7 +52,7 @@ export function moveBeforeInsertion(place: Place): void {
       if (node.isConnected && node.ownerDocument === document) continue;
       for (const one of [
         node,
-        ...(node.firstElementChild ? node.querySelectorAll(tags.join()) : []),
+        ...(node.firstElementChild ? node.querySelectorAll(selector) : []),
       ]) {
         if (!(one instanceof Element && tags.includes(one.localName))) continue;
         for (const attribute of one.attributes) {
@@ -73,7 +79,8 @@ export function moveBeforeInsertion(place: Place): void {
     const [relation = ''] = /\srel\s*=\s*("[^"]*"|'[^']*'|\S*)/i.exec(token) ?? [];
     return token.replace(ATTRIBUTE, (whole, start: string, name: string, value: string) =>
       attributes.includes(name.toLowerCase())
-        ? start + value.replace(/[^"'&?#]+/, (url) => moved(tag.toLowerCase(), relation, url))
+        ? start +
+          value.replace(/(?<=^["']?)[^"'&?#]+/, (url) => moved(tag.toLowerCase(), relation, url))
         : whole,
     );
   };

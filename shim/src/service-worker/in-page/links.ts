@@ -75,7 +75,7 @@ export function keepLinksOnNode(place: Place, prepareToLeave: () => void): void 
     if (link === undefined || !(event instanceof MouseEvent)) return;
     if (link instanceof HTMLElement && link.isContentEditable) return;
     const name = link.hasAttribute('href') ? 'href' : 'xlink:href';
-    if (isOfHost(link)) {
+    if (isOfHost(link, name)) {
       if (!event.type.endsWith('click') || link.hasAttribute('download')) return;
       setBriefly(link, 'target', '_blank');
       move(link, name, (url) => place.siteUrl + HOST_PATH + url.slice(location.origin.length));
@@ -104,6 +104,17 @@ export function keepLinksOnNode(place: Place, prepareToLeave: () => void): void 
     });
   };
 
+  // For "Open image in new tab".
+  addEventListener(
+    'contextmenu',
+    (event) => {
+      const [image] = event.composedPath();
+      if (image instanceof HTMLImageElement && !image.isContentEditable && !isOfHost(image, 'src'))
+        beforeDefault(event, () => move(image, 'src', onNode));
+    },
+    { capture: true },
+  );
+
   const listen = (root: EventTarget): void => {
     root.addEventListener('submit', onsubmit, { capture: true });
     for (const type of ['click', 'auxclick', 'contextmenu', 'dragstart'])
@@ -131,7 +142,7 @@ function isLink(target: EventTarget): target is Element {
 }
 
 /** The page's half of `../host-links.ts`. Returns whether a link means the web host. */
-function trackHostLinks(): (link: Element) => boolean {
+function trackHostLinks(): (link: Element, attribute: string) => boolean {
   const known = new Set<string>();
   const receive = (event: MessageEvent<Partial<HostLinks> | null>): void => {
     if (event.data?.hostLinks === undefined) return;
@@ -146,8 +157,8 @@ function trackHostLinks(): (link: Element) => boolean {
   };
   interceptSetter(HTMLAnchorElement.prototype, 'href', note);
   intercept(HTMLAnchorElement.prototype, 'setAttribute', note);
-  return (link) => {
-    const url = link.getAttribute('href') ?? '';
+  return (link, attribute) => {
+    const url = link.getAttribute(attribute) ?? '';
     if (built.has(link) || !/^(https?:)?\/\//i.test(url)) return false;
     return known.has(hostLinkOf(URL.parse(url, location.href)?.href ?? ''));
   };

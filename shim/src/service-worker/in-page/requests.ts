@@ -53,6 +53,14 @@ function markFetches(): void {
       return request;
     },
   });
+  // oxlint-disable-next-line unbound-method -- the proxy passes the receiver on
+  Request.prototype.clone = new Proxy(Request.prototype.clone, {
+    apply(clone, request: Request): Request {
+      const copy = clone.call(request);
+      if (abortable.has(request)) abortable.add(copy);
+      return copy;
+    },
+  });
   const sendMarked = async (send: typeof fetch, ...[input, init]: Parameters<typeof fetch>) => {
     const mark = marked(input instanceof Request ? input.url : input);
     if (mark === undefined) return send(input, init);

@@ -12,6 +12,8 @@ const html = (body: string, headers = ''): string =>
   canned('text/html', `<!doctype html><body>${body}`, headers);
 const script = (code: string): string => canned('text/javascript', code);
 
+const SQUARE = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"/>';
+
 /** Headers that browsers parse, with a byte above 127 in a place where it gets furthest. */
 const nonAsciiHeaders = [
   'Content-Security-Policy: img-src \xe4',
@@ -225,6 +227,7 @@ export function testSitePages(pages: () => Pages): void {
       };
       await abortSeven(`fetch('/slow', { signal })`);
       await abortSeven(`fetch(new Request('/slow', { method: 'POST', body: 'a', signal }))`);
+      await abortSeven(`fetch(new Request('/slow', { signal }).clone())`);
       await abortSeven(`${xhr}; signal.onabort = () => xhr.abort()`);
       await abortSeven(`${xhr}; signal.onabort = () => xhr.open('GET', '/')`);
       await showFrame(page, started);
@@ -236,6 +239,73 @@ export function testSitePages(pages: () => Pages): void {
         String(await inFrame(page, sent)),
         /\/a<.*PUT \/a .*\|A: 1\|.*Referer: http:\/\/started\/\|.*Length: 3\|/,
       );
+    },
+  );
+
+  siteTest('an editor reads back the HTML that it has inserted', {}, async (page) => {
+    const markup = `<iframe src="/ä b"></iframe><iframe srcdoc="" src="#/a"></iframe>
+      <video src="http://web/ä"><track src="http://web/b"></video><svg><use xlink:href="http://web/c#d"></use></svg>`;
+    const read = `document.body.innerHTML = \`${markup}\`; document.body.innerHTML`;
+    assert.equal(await inFrame(page, read), markup);
+  });
+
+  siteTest(
+    "a server's image can be drawn on a canvas, and its menu has the node URL",
+    { '/': html('<img src=http://web/a.svg>'), '/a.svg': canned('image/svg+xml', SQUARE) },
+    async (page, url) => {
+      const read = `const [image] = document.images, canvas = document.createElement('canvas');
+        canvas.getContext('2d').drawImage(image, 0, 0);
+        canvas.toDataURL();
+        image.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true }));
+        image.src`;
+      assert.equal(await inFrame(page, read), `${url}a.svg`);
+    },
+  );
+
+  siteTest(
+    "an empty pop-up can be sent to the server's own address",
+    { '/pop': html('<script>opener.postMessage(location.href)</script>') },
+    async (page, url) => {
+      for (const code of ['location = url', 'location.href = url', 'location.replace(url)']) {
+        const opened = `new Promise((resolve) => {
+          const popUp = open(), url = 'http://web/pop';
+          popUp.document.write('Wait');
+          popUp.${code};
+          onmessage = ({ source, data }) => (resolve(source === popUp && data), popUp.close());
+        })`;
+        assert.equal(await inFrame(page, opened), `${url}pop`);
+      }
+    },
+  );
+
+  siteTest(
+    assumption("a bundle's cached style sheets are its own", 'shim/src/service-worker/gateway.ts'),
+    {
+      '*': html('<link rel=stylesheet href=/kept.css>'),
+      '/kept.css': canned(
+        'text/css',
+        'body { --request: "$REQUEST" }',
+        'Cache-Control: max-age=600\r\n',
+      ),
+    },
+    async (page, url) => {
+      const homePages = `'backtab/1/home-pages'`;
+      const request = `getComputedStyle(document.body).getPropertyValue('--request')`;
+      await page.evaluate(
+        `caches.open(${homePages}).then((all) => all.put('${url}', new Response('/')))`,
+      );
+      try {
+        await showFrame(page, `${url}first`);
+        await page.evaluate(`new Promise((resolve) =>
+          Object.assign(document.querySelector('iframe'), { src: '${url}second', onload: () => resolve() }))`);
+        const sender = pages().browser === 'chromium' ? /first/ : /second/;
+        assert.match(String(await inFrame(page, request)), sender);
+        await page.evaluate(`new Promise((resolve) => document.head.append(Object.assign(document.createElement('link'),
+          { rel: 'stylesheet', href: '/kept.css', onload: () => resolve(), onerror: () => resolve() })))`);
+        assert.equal(await page.evaluate(request), '');
+      } finally {
+        await page.evaluate(`caches.delete(${homePages})`);
+      }
     },
   );
 
