@@ -14,7 +14,7 @@ import { forbidsScripts, losesOrigin } from './held-elements.ts';
 import { findHostLinks } from './host-links.ts';
 import { isFirefox } from './link-kinds.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
-import { allowOwnAddress, LOOPBACK_GUARD } from './policies.ts';
+import { allowOwnAddress, LOOPBACK_GUARD, namedGuard } from './policies.ts';
 import { referrerOf } from './referrers.ts';
 import { allowNonce, headersOf, safePolicies } from './response-headers.ts';
 import { BLOB_PATH, ownHosts } from './root-paths.ts';
@@ -152,7 +152,7 @@ export class Gateway {
     context: RequestContext = {},
   ): Promise<Response> {
     const { signal = request.signal } = context;
-    const { host, cookies, mayRunScripts } = this.#options;
+    const { host, scope, cookies, mayRunScripts } = this.#options;
     const assignment = request.headers.get(ASSIGNMENT_HEADER);
     if (assignment !== null) {
       await this.#assign(site, [[path, decodeURIComponent(assignment)]], context);
@@ -212,8 +212,12 @@ export class Gateway {
         ...context,
         isBundled,
       });
-      if (mayRun && isBundled && isLoopback(site.hostname ?? ''))
-        answer.headers.append('content-security-policy', LOOPBACK_GUARD);
+      if (mayRun && isBundled) {
+        const guard = isLoopback(site.hostname ?? '')
+          ? LOOPBACK_GUARD
+          : namedGuard({ scope, siteUrl: urlOf(scope, site) });
+        answer.headers.append('content-security-policy', guard);
+      }
       return answer;
     } catch (error) {
       // Nobody will read the response, and its connection would count as busy for ever.

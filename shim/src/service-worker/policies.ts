@@ -22,6 +22,35 @@ export const LOOPBACK_GUARD =
   `frame-src ${ELSEWHERE} mailto: tel:; object-src ${ELSEWHERE}` +
   (isFirefox ? `; media-src ${ELSEWHERE}` : '');
 
+/** The top-level domains of nearly all public servers. */
+export function commonDomains(): string[] {
+  const letters = Array.from('abcdefghijklmnopqrstuvwxyz');
+  return letters
+    .flatMap((first) => letters.map((second) => first + second))
+    .concat('com org net edu gov info biz app dev cloud xyz'.split(' '));
+}
+
+/**
+ * The guard for other hostnames. Only the `location` of a frame without a URL can lead there, so it leaves frames
+ * as many other servers as it can.
+ */
+export function namedGuard({ scope, siteUrl }: Place): string {
+  const [host] = ownHosts(siteUrl);
+  const hasPort = host.includes(':');
+  const isPrivate = /\.(internal|lan|local|localhost|test)$/.test(host);
+  const isUpgraded = scope.startsWith('https:') && (hasPort || isPrivate);
+  // The sources with `http:` match `https:` too.
+  const domains = isUpgraded && !hasPort ? commonDomains() : ['com', 'net', 'org'];
+  return [
+    "frame-src 'self' blob: data: mailto: tel: http://localhost:* http://127.0.0.1:*",
+    ...(isUpgraded ? [] : ['https:']),
+    ...(hasPort ? ['http://* https://*'] : []),
+    ...[...domains, 'example', 'localhost', 'test']
+      .filter((domain) => !`${host}:`.includes(`.${domain}:`))
+      .map((domain) => `http://*.${domain}:*`),
+  ].join(' ');
+}
+
 /** Frames and objects would load from the real server of that address, so they keep the unchanged `default-src`. */
 function withUnrouted(policy: string): string {
   const directives = (policy.match(DIRECTIVE) ?? []).map((one) => one.trim().split(/\s+/));

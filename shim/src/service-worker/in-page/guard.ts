@@ -1,5 +1,6 @@
 /** Keeps documents that have no service worker from the server's own address, which may be the visitor's machine. */
 import { binaryString, bytesOf } from '../../net/http/byte-strings.ts';
+import { commonDomains } from '../policies.ts';
 import { ownHosts, type Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { policyElement } from './policies.ts';
@@ -25,10 +26,7 @@ export function namesOwnAddress({ siteUrl }: Place, text: string): boolean {
 export function guardOf({ scope, siteUrl }: Place, text: string): string {
   const own = ownHosts(siteUrl);
   const { hostname, port } = new URL(`https://${own[0]}`);
-  const letters = Array.from('abcdefghijklmnopqrstuvwxyz');
-  const domains = letters
-    .flatMap((first) => letters.map((second) => first + second))
-    .concat('com org net edu gov info biz app dev cloud xyz'.split(' '));
+  const domains = commonDomains();
   const others = domains.filter((domain) => !hostname.endsWith(`.${domain}`));
   const isUpgraded = scope.startsWith('https:') && !['localhost', '127.0.0.1'].includes(hostname);
   const isPublic = port === '' && others.length < domains.length;
