@@ -10,6 +10,7 @@ import { watchEmbedded, type Realm, type Watcher } from './embedded.ts';
 import { intercept, translated } from './intercept.ts';
 import { move } from './links.ts';
 import { allows, policiesOf } from './policies.ts';
+import { knownAs, showStandIns, standInFor } from './pop-ups.ts';
 import { isOpaque } from './sandboxed-frames.ts';
 
 /** How often a pop-up without a URL is checked for a page, in milliseconds. No event announces one. */
@@ -53,14 +54,13 @@ export function serveBlankFrames(
     if (realm.navigator.serviceWorker.controller === null)
       new BlankDocument(realm, place, policiesOf(policies)).start();
     moveLinks(realm, onNode);
-    const PageSocket = WebSocket;
-    // The window may get another document.
-    realm.WebSocket = new Proxy(realm.WebSocket, {
-      construct: (own, args: [string], subclass): object =>
-        // cast: constructors return objects.
-        realm.document === inner
-          ? new PageSocket(...args)
-          : (Reflect.construct(own, args, subclass) as object),
+    const [ofPage, own] = [WebSocket, realm.WebSocket];
+    Object.defineProperty(realm, 'WebSocket', {
+      // The window may get another document.
+      get: () => (realm.document === inner ? ofPage : own),
+      set(value: unknown) {
+        Object.defineProperty(realm, 'WebSocket', { value, writable: true });
+      },
     });
     watch(realm);
   };
@@ -168,14 +168,16 @@ export function serveBlankFrames(
     const open = realm.open.bind(realm);
     realm.open = (url, ...rest) => {
       const opened = open(translated(url, onNode), ...rest);
-      if (opened === null || !isBlank(url)) return opened;
+      if (opened === null || !isBlank(url)) return knownAs(opened);
       serve(opened);
       followPopUp(opened);
-      return opened;
+      const isEmptyPopUp = opened.parent === opened && documentOf(opened)?.URL === 'about:blank';
+      return isEmptyPopUp ? standInFor(opened, onNode) : knownAs(opened);
     };
     forwardOpen(realm);
   };
   watch(window);
+  showStandIns();
 }
 
 /** Keeps the links and forms of such a window on the node. */
