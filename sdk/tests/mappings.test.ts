@@ -106,6 +106,14 @@ test('stores to holes are also found without write barriers', longOnly, async (t
   assert.equal((await runProgram(program)).stdout, 'done\n');
 });
 
+test('mappings can take all addresses, and an exit still writes their stores back', async (t) => {
+  const program = await build(t, 'crowded_mapping.c');
+  const medium = new MemoryMedium();
+  const { stderr, outcome } = await runProgram(program, {}, new MemoryStore(medium));
+  assert.deepEqual([stderr, outcome], ['', { kind: 'exit', status: 0 }]);
+  assert.match(await committed(medium), /^x{131072}$/);
+});
+
 for (const flags of [[], ['-DPROCESSES']]) {
   const kernel = flags.length > 0 ? 'shared' : 'linked';
   // It takes about a second, and many minutes if each call visits every mapping.

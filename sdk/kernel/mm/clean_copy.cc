@@ -9,6 +9,19 @@
 #include "mm/sparse.h"
 
 namespace kernel {
+namespace {
+
+constinit bool is_ending = false;
+
+uint8_t* LendZeros() {
+  static constinit uint8_t page[kPageSize] = {};
+  std::memset(page, 0, sizeof page);
+  return page;
+}
+
+}  // namespace
+
+void CleanCopy::ExpectEnd() { is_ending = true; }
 
 uint8_t* CleanCopy::Find(size_t at) const {
   const size_t index = first_page_ + at / kPageSize;
@@ -23,11 +36,13 @@ const uint8_t* CleanCopy::Peek(size_t at) const {
 }
 
 uint8_t* CleanCopy::Edit(size_t at) {
+  if (uint8_t* const bytes = Find(at)) return bytes;
+  auto* const page = static_cast<uint8_t*>(AllocatePages(kPageSize, Contents::kZeros));
+  if (page == nullptr) return is_ending ? LendZeros() + at % kPageSize : nullptr;
   if (!table_) table_ = MakeRef<Table>();
   const size_t index = first_page_ + at / kPageSize;
   if (index >= table_->pages.size()) table_->pages.resize(index + 1);
-  uint8_t*& page = table_->pages[index];
-  if (page == nullptr) page = static_cast<uint8_t*>(AllocatePages(kPageSize, Contents::kZeros));
+  table_->pages[index] = page;
   return Find(at);
 }
 

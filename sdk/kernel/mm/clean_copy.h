@@ -13,6 +13,10 @@ namespace kernel {
 
 class CleanCopy {
  public:
+  // For the last write-back of all, whose failure nobody would learn of: without memory, Edit then
+  // lends a page, and forgets what is written to it.
+  static void ExpectEnd();
+
   // The bytes from a place to the end of its page.
   const uint8_t* Peek(size_t at) const;
 

@@ -106,11 +106,13 @@ size_t DataBytes(UserAddress begin, UserAddress end) {
 }
 
 // A log maps half of all addresses, shrinks that to its data, and maps as much again behind it. So
-// the heaps must not grow there meanwhile, and get room in front. Returns 0 for other mappings.
-UserAddress ReserveForLog(size_t size, int flags) {
+// the heaps must not grow there meanwhile, and get room in front. Returns 0 for other mappings,
+// such as those that only leave room for a small file to grow.
+UserAddress ReserveForLog(size_t size, Inode* inode) {
   constexpr size_t kSmallestLog = size_t{1792} << 20;
   constexpr UserAddress kRoomForHeaps = size_t{768} << 20;
-  if (size < kSmallestLog || size > host::kMostMemory || (flags & MAP_ANONYMOUS) != 0) return 0;
+  if (size < kSmallestLog || size > host::kMostMemory || inode == nullptr) return 0;
+  if (std::cmp_less(inode->Size(), kSmallestLog)) return 0;
   for (UserAddress at = kRoomForHeaps; at <= host::kMostMemory - size;
        at += PageRunAt(at, size).size) {
     if (ReservePagesAt(at, size, Placement::kPreferred)) return at;
@@ -119,7 +121,7 @@ UserAddress ReserveForLog(size_t size, int flags) {
 }
 
 // Reserves the pages of a new mapping, and sets `address` to them.
-long Place(UserAddress& address, size_t size, int flags) {
+long Place(UserAddress& address, size_t size, int flags, Inode* inode) {
   if ((flags & MAP_FIXED_NOREPLACE) != 0) {
     for (size_t done = 0; done < size;) {
       const PageRun run = PageRunAt(address + done, size - done);
@@ -132,7 +134,7 @@ long Place(UserAddress& address, size_t size, int flags) {
   // Memory does not grow for the sake of a hint, except where a mapping is to be continued.
   address -= address % kPageSize;
   if (address == 0 || !IsUserRange(address - 1, 1) || !ReservePagesAt(address, size)) {
-    address = ReserveForLog(size, flags);
+    address = ReserveForLog(size, inode);
     if (address == 0) address = ReservePages(size);
   }
   return address != 0 ? 0 : -ENOMEM;
@@ -194,7 +196,7 @@ SYSTEM_CALL(mmap2, (UserAddress address, size_t length, int protection, int flag
   if (common != 0 && MayGrow(size, 0) && ReservePagesAt(common, size)) {
     address = common;
   } else {
-    RETURN_IF_ERROR(Place(address, size, flags));
+    RETURN_IF_ERROR(Place(address, size, flags, source.inode.get()));
   }
   region.begin = address;
   region.end = address + size;

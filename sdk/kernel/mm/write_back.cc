@@ -41,9 +41,15 @@ void WriteBack(Timer& /*timer*/) {
   last_write_back = host::Now();
 }
 
+void WriteBackAtExit() {
+  // A shared kernel outlives the process, and its copies do not compete with the program's memory.
+  if (!disk_views.empty() && disk_views.front()->pages().segment == nullptr) CleanCopy::ExpectEnd();
+  FlushDiskFiles();
+}
+
 // The next call starts it again, so it does not keep waking a program that only waits.
 constinit Timer write_back_timer(WriteBack, Timer::Urgency::kPrompt);
-constinit ExitHook exit_hook{[] { FlushDiskFiles(); }};
+constinit ExitHook exit_hook{WriteBackAtExit};
 
 void ScheduleWriteBack() {
   Nanoseconds interval = kShortestInterval;

@@ -14,7 +14,13 @@ interface SparseFile {
 /** Takes the exports of a core instance before it runs. Only a kernel with `mmap` asks. */
 export function attachHoles(exports: WebAssembly.Exports, handles: HandleTable): void {
   replaceSlot(exports, 'backtab:skip-hole', (handle, page) => {
-    const file: SparseFile = handles.get(handle, resourceKinds.indexOf('descriptor'));
+    let file: SparseFile;
+    try {
+      file = handles.get(handle, resourceKinds.indexOf('descriptor'));
+    } catch {
+      // In a composition, another component may provide the file system.
+      return page;
+    }
     const offset = (page >>> 0) * PAGE_SIZE;
     return Math.min((file.skipHole?.(offset) ?? offset) / PAGE_SIZE, 2 ** 32 - 1);
   });
