@@ -176,6 +176,8 @@ func c__sqlite3_reset_clear(statement *c_sqlite3_stmt) int32 {
 }
 
 func c__sqlite3_column_values(statement *c_sqlite3_stmt, count int32, columns *c_sqlite3_go_col) {
+	// The collector must not inspect the last row's pointers: Go's heap may have grown into their memory.
+	clear(unsafe.Slice((*byte)(unsafe.Pointer(columns)), uintptr(count)*unsafe.Sizeof(*columns)))
 	for i := range count {
 		column := c_sqlite3_go_col{typ: c_sqlite3_column_type(statement, i)}
 		switch column.typ {
