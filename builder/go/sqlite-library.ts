@@ -23,6 +23,24 @@ const UPSTREAM = 'modernc.org/sqlite/lib';
 /** The import path of SQLite's C interface. */
 export const LIBRARY = `backtab/${UPSTREAM}`;
 
+const UNKNOWN = `Debian's ${UPSTREAM} has an unknown form; update backtab`;
+
+/**
+ * Undoes SQLITE_LIKE_DOESNT_MATCH_BLOBS, since Go stores every []byte as a BLOB. The search of an index for
+ * a prefix would still skip them, so it is turned off.
+ */
+function letPatternsMatchBlobs(file: string): void {
+  let text = fs.readFileSync(file, 'utf8');
+  for (const condition of [
+    /(\nfunc _likeFunc\(.*(?:\n\t.*)*?\n\tif ).*SQLITE_BLOB\)(?= \{)/,
+    /(&& )_isLikeOrGlob\(.*?\) != 0/,
+  ]) {
+    if (!condition.test(text)) throw new ToolError(UNKNOWN);
+    text = text.replace(condition, '$1false');
+  }
+  fs.writeFileSync(file, text);
+}
+
 async function addLibrary(go: Go, root: string): Promise<void> {
   console.error('backtab: preparing modernc.org/sqlite from Debian (26 MB)');
   const debian = join(root, 'debian');
@@ -40,7 +58,7 @@ async function addLibrary(go: Go, root: string): Promise<void> {
   const packages = packagesOf({ program: go.command, flags: [], variables }, ['-deps', UPSTREAM]);
   const paths = packages.map(({ ImportPath }) => ImportPath);
   if (!paths.includes(UPSTREAM) || packages.some(({ GoFiles }) => !GoFiles))
-    throw new ToolError(`Debian's ${UPSTREAM} has an unknown form; update backtab`);
+    throw new ToolError(UNKNOWN);
   const imports = new RegExp(`"(${paths.join('|')})"`, 'g');
   for (const { ImportPath, Dir, GoFiles = [], SFiles = [] } of packages) {
     const folder = join(root, 'src/backtab', ImportPath);
@@ -50,6 +68,7 @@ async function addLibrary(go: Go, root: string): Promise<void> {
       fs.writeFileSync(join(folder, name), text.replace(imports, '"backtab/$1"'));
     }
   }
+  letPatternsMatchBlobs(join(root, 'src', LIBRARY, 'sqlite_linux_riscv64.go'));
   fs.renameSync(join(debian, 'usr/share/doc'), join(root, 'src/backtab/licenses'));
   fs.rmSync(debian, { recursive: true });
 }
@@ -60,6 +79,7 @@ export function rootWithSqlite(go: Go): Promise<string> {
     go.root,
     go.version,
     String(addLibrary),
+    String(letPatternsMatchBlobs),
     JSON.stringify([testedFiles(goSqlite)]),
   );
   return openStore().entry('go', key, async (draft) => {

@@ -9,7 +9,7 @@ import { namesWith } from './upstream/runs.ts';
 
 const DRIVER = 'github.com/mattn/go-sqlite3';
 const COPY = `../${DRIVER}@v1.14.0`;
-const EXPECTED = '100 wal keys=0 true\n';
+const EXPECTED = '100 wal keys=0 like=2 glob=2 true\n';
 
 function withDriver(context: TestContext): GoProject {
   const project = scratchModule(context, {

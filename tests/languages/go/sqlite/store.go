@@ -51,8 +51,10 @@ func main() {
 	writers.Wait()
 	_, err := db.Exec("INSERT INTO t VALUES (0)")
 	failure, _ := errors.AsType[sqlite3.Error](err)
+	must(db.Exec("CREATE TABLE words (w TEXT UNIQUE); INSERT INTO words VALUES ('ab'), ('b'), (?)", []byte("ac")))
 	var summary string
-	err = db.QueryRow(`SELECT format('%d %s keys=%d', sum(n), journal_mode, foreign_keys)
+	err = db.QueryRow(`SELECT format('%d %s keys=%d like=%d glob=%d', sum(n), journal_mode, foreign_keys,
+			(SELECT count(*) FROM words WHERE w LIKE 'A%'), (SELECT count(*) FROM words WHERE w GLOB 'a*'))
 		FROM t, pragma_journal_mode, pragma_foreign_keys`).Scan(&summary)
 	fmt.Println(must(summary, err), failure.ExtendedCode == sqlite3.ErrConstraintUnique)
 }
