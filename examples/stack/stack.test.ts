@@ -229,9 +229,10 @@ suite('in browsers', () => {
 
         await page.waitForFunction(
           async () => {
-            const files = document.querySelector('#manifest')?.textContent.match(/\.bin/g);
+            const manifest = document.querySelector('#manifest')?.textContent ?? '';
+            const { parts } = JSON.parse(manifest) as { parts: unknown[] };
             const cache = await caches.open(`backtab/bundle${location.pathname}`);
-            return (await cache.keys()).length === files?.length;
+            return (await cache.keys()).length === parts.length;
           },
           { polling: 50 },
         );
