@@ -15,7 +15,7 @@ import { findHostLinks } from './host-links.ts';
 import { isFirefox } from './link-kinds.ts';
 import { changeLinks, changeRefresh, type Additions } from './links.ts';
 import { allowOwnAddress, LOOPBACK_GUARD, namedGuard } from './policies.ts';
-import { referrerOf } from './referrers.ts';
+import { outsideSrcdoc, referrerOf } from './referrers.ts';
 import { allowNonce, headersOf, safePolicies } from './response-headers.ts';
 import { BLOB_PATH, ownHosts } from './root-paths.ts';
 import {
@@ -320,7 +320,7 @@ export class Gateway {
   #headersFor(site: Site, request: Request, { clientUrl, lastEventId }: RequestContext): Headers {
     const headers = new Headers(request.headers);
     const { scope } = this.#options;
-    const from = siteAt(scope, referrerOf(scope, site, request, clientUrl));
+    const from = siteAt(scope, outsideSrcdoc(referrerOf(scope, site, request, clientUrl)));
     if (lastEventId !== undefined && lastEventId !== '') {
       headers.set('last-event-id', binaryString(new TextEncoder().encode(lastEventId)));
     }

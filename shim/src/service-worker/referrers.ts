@@ -1,5 +1,5 @@
 /** Finds the page that a request comes from, for the headers `Referer` and `Origin`. */
-import { belowSite } from './root-paths.ts';
+import { belowSite, BLOB_PATH } from './root-paths.ts';
 import { siteAt, urlOf, type Site } from './sites.ts';
 
 /**
@@ -28,4 +28,10 @@ export function referrerOf(
   // The browser takes the server's own address for another origin, and tells it less.
   const isShortened = !url.startsWith(root) && !hidesPath && ['', root].includes(referrer);
   return isShortened && client !== undefined ? clientUrl : onNode;
+}
+
+/** The page that stands in for a `srcdoc` has the referrer of the page around it. */
+export function outsideSrcdoc(url: string): string {
+  const parent = url.includes(`/${BLOB_PATH}blob:`) ? new URLSearchParams(url).get('parent') : null;
+  return parent === null ? url : outsideSrcdoc(parent);
 }

@@ -12,7 +12,7 @@ export interface Place {
 
 /**
  * Below a site's URL, this and a `blob:` URL make the address of that blob as a page or a worker. The parameters
- * `policy` that follow have the Content-Security-Policy that it inherits.
+ * `policy` that follow have the Content-Security-Policy that it inherits, and `parent` the page around a `srcdoc`.
  */
 export const BLOB_PATH = '.backtab-blob?';
 

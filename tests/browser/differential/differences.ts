@@ -16,8 +16,8 @@ interface Difference {
 export const differences: Readonly<Record<string, readonly Difference[]>> = {
   Addresses: [{ cases: /^read-(location|link-attribute)\//, aspects: ['shown'] }],
   '`Referer`': [
-    /^(css-(?!filter|clip|relative).*|import|turbo|frame-srcdoc)\/absolute/,
-    /^(css-clip-path|tinymce)\/absolute chromium/,
+    /^(css-(?!filter|clip|relative).*|import|turbo)\/absolute/,
+    /^(css-clip-path|frame-srcdoc|tinymce)\/absolute chromium/,
     /^(frame-fetch\/\w+ chromium|worker-blob\/\w+ firefox|frame-sandbox\/\w+ firefox .* plain)/,
   ].map((cases) => ({ cases, aspects: ['referer'] })),
   '`Sec-Fetch-*`': [{ cases: /^fetch-metadata\//, aspects: ['headers'] }],

@@ -2,6 +2,7 @@
  * A frame or a pop-up without a URL has no service worker, so what a script writes into it is asked of the
  * real network. The page, which has one, finds such windows and fetches for them.
  */
+import { isFirefox } from '../link-kinds.ts';
 import { inOrigin, linkBelowSite, type Place } from '../root-paths.ts';
 import { warn } from '../warnings.ts';
 import { BlankDocument } from './blank-document.ts';
@@ -74,14 +75,14 @@ export function serveBlankFrames(
     if (srcdoc !== null && page.URL !== 'about:srcdoc') {
       // Firefox gives it no service worker, and elsewhere only the referrer tells which node it belongs to.
       const isLost =
-        'mozInnerScreenX' in window ||
-        !location.href.startsWith(place.scope) ||
-        frame.ownerDocument !== document;
+        isFirefox || !location.href.startsWith(place.scope) || frame.ownerDocument !== document;
       // No policy forbids `srcdoc`.
       const mayMove = isLost && allows(policiesOf(policies), 'frame', "'self'");
       if (!mayMove || shown.get(inner) === srcdoc) return;
       shown.set(inner, srcdoc);
-      inner.location.replace(pageOf(srcdoc, frame.baseURI));
+      if (isFirefox) restartOnce(frame, srcdoc);
+      const parent = encodeURIComponent(onNode(location.href).replace(/#.*/s, ''));
+      inner.location.replace(`${pageOf(srcdoc, frame.baseURI)}&parent=${parent}`);
     } else if (srcdoc !== null || isBlank(frame.getAttribute('src'))) serve(inner);
     else if (page.URL === 'about:blank' && !Object.hasOwn(page, 'open')) {
       // A script can also write into a frame whose page has not arrived.
@@ -219,6 +220,19 @@ function navigationOf({ defaultView }: Document): PerformanceNavigationTiming | 
   return defaultView?.performance.getEntriesByType('navigation')[0] as
     | PerformanceNavigationTiming
     | undefined;
+}
+
+const restarted = new WeakSet<Element>();
+
+/** In Firefox, a navigation replaces a `srcdoc` that a script has assigned, but not one from the page's parser. */
+function restartOnce(frame: Element, srcdoc: string): void {
+  if (restarted.has(frame) || frame.ownerDocument.readyState === 'complete') return;
+  restarted.add(frame);
+  try {
+    frame.setAttribute('srcdoc', srcdoc);
+  } catch {
+    // The page requires Trusted Types.
+  }
 }
 
 /** The URL of a page of the site with a frame's `srcdoc`. */
