@@ -380,6 +380,13 @@ suite("a bundle's page", () => {
     await tab.shows('GET /two');
   });
 
+  test('an edited address wins over a simultaneous change of the page', async () => {
+    const tab = await open(demo);
+    await tab.shows('GET /');
+    await tab.page.evaluate(`location.hash = '/two'; frames[0].history.replaceState(1, '')`);
+    await tab.isAt('/two', 'Two');
+  });
+
   test('a reload and the history do not repeat a POST', async () => {
     const first = await open(demo);
     await first.shows('GET /');

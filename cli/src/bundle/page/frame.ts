@@ -69,10 +69,18 @@ export class SiteFrame extends EventTarget {
     });
     element.addEventListener('load', () => this.#onload());
     addEventListener('pagehide', () => keepPosition(this.#position ?? this.#currentPosition()));
+    // The frame can overwrite a new address before `hashchange` fires.
+    let entered: string | undefined;
+    if ('navigation' in window)
+      navigation.addEventListener('navigate', ({ hashChange, navigationType, destination }) => {
+        if (navigationType === 'traverse') entered = undefined;
+        else if (hashChange) entered = new URL(destination.url).hash;
+      });
     addEventListener('hashchange', () => {
+      const path = this.#wantedPath(entered);
+      entered = undefined;
       // The back button may be moving the frame too.
       if (!this.#isOpen || this.#leaving?.navigationType === 'traverse') return;
-      const path = this.#wantedPath();
       if (path === this.#currentPath()) this.#follow();
       else if (this.#isJump(path)) this.#window.location.replace(this.#urlOf(path));
       else this.#load(path, 'replace');
@@ -116,8 +124,8 @@ export class SiteFrame extends EventTarget {
     return this.#site + path.slice(1);
   }
 
-  #wantedPath(): string {
-    return pathWithin(location.hash.slice(1)) ?? this.#firstPath;
+  #wantedPath(hash = location.hash): string {
+    return pathWithin(hash.slice(1)) ?? this.#firstPath;
   }
 
   /** The path that the server knows the frame's page by, unless that is a page of another site. */
