@@ -153,7 +153,12 @@ export { decodeText } from './stack/text.ts';
 export { inNetwork } from './stack/up.ts';
 export { expander, type ServerAddress } from './stack/variables.ts';
 
+export type { ServerPlan } from './test-runners/configuration.ts';
 export { clientVariables } from './test-runners/native-clients/environment.ts';
+export { migrateAll, templatesOf, type Original } from './test-runners/pool/migrations.ts';
+export { notify, takeNotices } from './test-runners/pool/notices.ts';
+export { Pool, type Loan } from './test-runners/pool/pool.ts';
+export { RULES_VARIABLE } from './test-runners/socket-rules.ts';
 export { readSettings } from './test-runners/variables/settings.ts';
 export { readTemplates, type Templates } from './test-runners/variables/variables.ts';
 

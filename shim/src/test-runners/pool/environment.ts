@@ -9,9 +9,9 @@ import type { Target } from '../variables/variables.ts';
 import { clientVariables } from '../native-clients/environment.ts';
 import { notify } from './notices.ts';
 
-/** The path of a script in the runtime's build. */
+/** The path of a script in the runtime's build. This module is bundled there, and into build/cli. */
 export const runtimeScript = (name: string): string =>
-  fileURLToPath(new URL(name, import.meta.url));
+  fileURLToPath(new URL(`../../shim/dist/${name}`, import.meta.url));
 
 /**
  * Returns the variables to set or remove.

@@ -71,16 +71,37 @@ async function migrate(
   });
   try {
     const started = await Promise.all(starting);
-    for (const each of started) await named(each.plan, runMigrate(each, started, root, directory));
-    return await Promise.all(
-      started.map(
-        async ({ plan, start, server }) =>
-          new Template(plan, start, await named(plan, server.snapshot())),
-      ),
-    );
+    await migrateAll(started, root, directory);
+    return await templatesOf(started);
   } finally {
     void Promise.allSettled(starting.map(async (each) => (await each).server.stop()));
   }
+}
+
+/** A server that has loaded its `init` and `migrations`. */
+export interface Original {
+  readonly plan: ServerPlan;
+  readonly start: Start;
+  readonly server: Awaited<ReturnType<Start>>;
+}
+
+/** Runs each server's `migrate`, in order. */
+export async function migrateAll(
+  all: readonly Original[],
+  root: string,
+  directory: string,
+): Promise<void> {
+  for (const each of all) await named(each.plan, runMigrate(each, all, root, directory));
+}
+
+/** Captures the servers' present data. They keep running. */
+export function templatesOf(all: readonly Original[]): Promise<Template[]> {
+  return Promise.all(
+    all.map(
+      async ({ plan, start, server }) =>
+        new Template(plan, start, await named(plan, server.snapshot())),
+    ),
+  );
 }
 
 /** Says which server an error is about. */

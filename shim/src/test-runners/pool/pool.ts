@@ -28,18 +28,31 @@ export interface Tenant {
   leave(): void;
 }
 
+/** Servers for one client of `backtab with`. Their ports are new, so no earlier client reconnects to them. */
+export interface Loan extends Lease {
+  /** In the order of `servers`. */
+  readonly seats: readonly Pick<Seat, 'description' | 'beginTest' | 'call'>[];
+  /** Closes their ports and connections. It never fails. */
+  end(): Promise<void>;
+}
+
 /** The servers of one configuration. */
 export class Pool {
   readonly #configuration: Configuration;
   readonly #directory: string;
-  readonly #migrations: Migrations;
+  readonly #migrations: Pick<Migrations, 'current'>;
   readonly #places: Place[] = [];
 
-  /** @param directory - For temporary files. */
-  constructor(configuration: Configuration, directory: string) {
+  /**
+   * @param directory - For temporary files.
+   * @param templates - Those of a caller that has applied the migrations itself.
+   */
+  constructor(configuration: Configuration, directory: string, templates?: Promise<Template[]>) {
     this.#configuration = configuration;
     this.#directory = directory;
-    this.#migrations = new Migrations(configuration, directory);
+    this.#migrations = templates
+      ? { current: () => templates }
+      : new Migrations(configuration, directory);
   }
 
   /**
@@ -72,12 +85,31 @@ export class Pool {
     };
   }
 
+  /** Resolves to a new copy of every server. */
+  async lend(): Promise<Loan> {
+    const templates = await this.#migrations.current();
+    const opening = templates.map((each) => Seat.open(each, this.#directory));
+    const end = async (): Promise<void> =>
+      void (await Promise.allSettled(opening.map(async (seat) => (await seat).close())));
+    try {
+      const seats = await Promise.all(opening);
+      return { ...this.#describe(seats), seats, end };
+    } catch (error) {
+      await end();
+      throw error;
+    }
+  }
+
   async #lease(seats: Place['seats']): Promise<Lease> {
-    const { root, servers: plans } = this.#configuration;
     const templates = await this.#migrations.current();
     const taken = await Promise.all(
       templates.map((each) => beginFile(seats, each, this.#directory)),
     );
+    return this.#describe(taken);
+  }
+
+  #describe(taken: readonly Seat[]): Lease {
+    const { root, servers: plans } = this.#configuration;
     const servers = taken.map(({ description }) => description);
     const targets = servers.map((each, index) => ({ ...each, variables: plans[index]?.variables }));
     const quiet = taken

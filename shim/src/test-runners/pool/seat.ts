@@ -102,6 +102,11 @@ export class Seat {
     return await methodsOf(this.#server).get(method)?.(...args);
   }
 
+  /** Frees the port and the server. No call may follow. */
+  close(): Promise<void> {
+    return this.#inTurn(() => this.#counted(() => this.#server.stop()));
+  }
+
   async #reset(): Promise<void> {
     this.#hasLatency = false;
     if (this.#origin === this.#wanted && (await handoverOf(this.#server)?.isUntouched())) return;
