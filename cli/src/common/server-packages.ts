@@ -2,8 +2,8 @@
 import { constants, isUtf8 } from 'node:buffer';
 import { statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { importServer, readFileOfAnySize } from '../../../shim/src/tool.ts';
-import { fileError, messageOf, ToolError } from '../../../builder/errors.ts';
+import { readFileOfAnySize } from '../../../shim/src/tool.ts';
+import { fileError, ToolError } from '../../../builder/errors.ts';
 
 /** A package's module for pages, which is beside that for Node.js. */
 export const PAGE_ENTRY = 'index.js';
@@ -15,19 +15,6 @@ export interface ServerRequest {
   /** For the package's `start`, which checks them. */
   readonly options: Record<string, unknown>;
 }
-
-/** What the tool uses of a package's server. */
-export interface RunningServer {
-  readonly url: string;
-  /** Packages of earlier releases have none. */
-  readonly env?: Readonly<Record<string, string>>;
-  readonly exited: Promise<{ readonly status: number; readonly message?: string | undefined }>;
-  logs(): string;
-  stop(): Promise<void>;
-}
-
-/** A package's function `start`. A user's own may forget to return the server. */
-export type StartServer = (options: object) => Promise<RunningServer | undefined>;
 
 /** `KEY=TEXT`, `KEY=@FILE` or `KEY:=JSON`, where KEY may be `OPTION.MEMBER`. */
 const OPTION = /^(\w+)(?:\.([^=]+?))?(:=|=@|=)(.*)$/s;
@@ -54,7 +41,8 @@ export function parseServers(words: readonly string[]): ServerRequest[] {
     }
     const { name = '', options } = requests.at(-1) ?? {};
     if (options === undefined) throw new ToolError(`the option ${key} must follow its server`);
-    const value = valueOf(key, operator, text, key === 'init' && DATABASE.test(name));
+    const isSql = ['init', 'migrations'].includes(key) && DATABASE.test(name);
+    const value = valueOf(key, operator, text, isSql);
     if (member === undefined) {
       add(options, key, value);
       continue;
@@ -91,23 +79,6 @@ function valueOf(key: string, operator: string, text: string, takesUrl: boolean)
   } catch (error) {
     if (operator === '=@') throw fileError(text, error);
     throw new ToolError(`the value of ${key}:= is not JSON; write ${key}=TEXT for a string`);
-  }
-}
-
-/**
- * Imports a server package from the project of the working directory, or else from beside the tool, where
- * `npm install --global` and `npx --package` put it.
- *
- * @param name - `redis` stands for `@backtab/redis`. A name with a slash is a package's or a module's own.
- * @throws ToolError
- */
-export async function loadServer(name: string): Promise<StartServer> {
-  try {
-    const { module } = await importServer(name);
-    // cast: the package checks the options.
-    return (options) => module.start(options as never) as unknown as ReturnType<StartServer>;
-  } catch (error) {
-    throw new ToolError(messageOf(error));
   }
 }
 

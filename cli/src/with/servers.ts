@@ -1,0 +1,141 @@
+/** The servers that the command of `backtab with` finds in its variables. */
+import { existsSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import {
+  importServer,
+  readTemplates,
+  type FoundPackage,
+  type Original,
+  type ServerPlan,
+} from '../../../shim/src/tool.ts';
+import { messageOf, ToolError } from '../../../builder/errors.ts';
+import { LinePrefixer } from '../common/output/line-prefixer.ts';
+import { report } from '../common/output/report.ts';
+import type { ServerRequest } from '../common/server-packages.ts';
+
+/** How many lines of its output are shown when a server ends early. */
+const LAST_LINES = 20;
+
+/** A server that has not started yet. */
+export interface Planned extends Omit<Original, 'server'> {
+  /** Whether it has `migrations` or `migrate`. */
+  readonly isMigrated: boolean;
+}
+
+export type Started = Planned & Original;
+
+/**
+ * Imports a server's package, and separates the tool's options from the package's.
+ *
+ * @throws ToolError
+ */
+export async function planServer(request: ServerRequest, log: boolean): Promise<Planned> {
+  try {
+    const { module } = await importServer(request.name);
+    // cast: the package checks the options.
+    const start = module.start.bind(module) as unknown as Original['start'];
+    return { start, ...planOf(request, module, log) };
+  } catch (error) {
+    throw new ToolError(messageOf(error));
+  }
+}
+
+function planOf(
+  { name, options: { variables, ...options } }: ServerRequest,
+  module: FoundPackage['module'],
+  log: boolean,
+): Omit<Planned, 'start'> {
+  const take = (key: string): unknown => {
+    const value = options[key];
+    // A user's module may have an option of this name.
+    if (value === undefined || (/^(?!@backtab\/).*\//.test(name) && !lacks(module, key)))
+      return undefined;
+    Reflect.deleteProperty(options, key);
+    return value;
+  };
+  const [migrations, migrate] = [take('migrations'), take('migrate')];
+  if (migrate !== undefined && (typeof migrate !== 'string' || migrate.trim() === ''))
+    throw new Error(`${name}: migrate takes one shell command; join several with &&`);
+  if (migrations !== undefined) {
+    if (lacks(module, 'init'))
+      throw new Error(`${name} cannot load migrations; give it a command, with migrate=COMMAND`);
+    const files = [migrations].flat().map((each) => locate(name, each));
+    options['init'] = [options['init'] ?? [], files].flat();
+  }
+  const plan: ServerPlan = {
+    name,
+    options: { ...options, ...(log && { log: logAs(name) }) },
+    migrate,
+    variables: readTemplates(variables, [name]),
+    inputs: [],
+    fresh: 'test',
+  };
+  return { plan, isMigrated: (migrations ?? migrate) !== undefined };
+}
+
+/** Whether a package says that it has no such option. */
+function lacks(module: FoundPackage['module'], key: string): boolean {
+  try {
+    // cast: the package checks the options.
+    module.validate?.({ [key]: '' } as never);
+    return false;
+  } catch (error) {
+    return messageOf(error).includes(`unknown key "${key}"`);
+  }
+}
+
+function locate(name: string, path: unknown): URL {
+  if (path instanceof URL) return path;
+  if (typeof path === 'string' && existsSync(path)) return pathToFileURL(path);
+  throw new Error(
+    `${name}: migrations: ${JSON.stringify(path)} is no file or folder; check the path`,
+  );
+}
+
+/** Adds the servers that start to `started`, in order, also if another one fails. */
+export async function startAll(planned: readonly Planned[], started: Started[]): Promise<void> {
+  const results = await Promise.allSettled(
+    planned.map(async (each) => {
+      try {
+        // cast: a user's own function may forget to return the server.
+        const server = (await each.start({ ...each.plan.options })) as
+          | Started['server']
+          | undefined;
+        if (server === undefined) throw new Error('its function "start" returned no server');
+        return { ...each, server };
+      } catch (error) {
+        throw new ToolError(`${each.plan.name}: ${messageOf(error)}`);
+      }
+    }),
+  );
+  for (const result of results) if (result.status === 'fulfilled') started.push(result.value);
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+}
+
+function logAs(name: string): (text: string) => void {
+  const { readable, writable } = new LinePrefixer(`${name} | `);
+  const writer = writable.getWriter();
+  void readable.pipeTo(new WritableStream({ write: (lines) => void process.stderr.write(lines) }));
+  return (text) => void writer.write(Buffer.from(text));
+}
+
+/** Reports each server that ends, since the command sees only refused connections. Returns what ends this. */
+export function watch(servers: readonly Started[]): () => void {
+  let isWatching = true;
+  for (const { plan, server } of servers) {
+    void server.exited.then(({ status, message = `it exited with status ${status}` }) => {
+      if (!isWatching) return;
+      const lines = server.logs().trimEnd().split('\n').slice(-LAST_LINES);
+      report(`${plan.name} has ended before the command: ${message}\n${lines.join('\n')}`);
+    });
+  }
+  return () => void (isWatching = false);
+}
+
+/** Resolves to whether all have shut down cleanly. */
+export async function stopAll(servers: readonly Started[]): Promise<boolean> {
+  const results = await Promise.allSettled(servers.map(({ server }) => server.stop()));
+  const failures = results.filter((result) => result.status === 'rejected');
+  for (const { reason } of failures) report(messageOf(reason));
+  return failures.length === 0;
+}
