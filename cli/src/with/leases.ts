@@ -128,17 +128,15 @@ async function act({ seats }: Loan, action: string, { parameters, response }: Ca
     ...Object.fromEntries(keys.map((key) => [key, unchecked])),
     server: optional(oneOf(...seats.map(({ description }) => description.name))),
   })(parameters);
-  const results = await Promise.allSettled(
-    seats
-      .filter(({ description: { name } }) => name === (server ?? name))
-      .map(async (seat) => {
-        if (action === 'reset') return await seat.beginTest();
-        const [method, { name, methods }] = [action.replace('/', '.'), seat.description];
-        if (!methods.includes(method)) throw new Refusal(409, `${name} has no method ${method}`);
-        return await seat.call(method, Object.values(args));
-      }),
-  );
-  for (const result of results) if (result.status === 'rejected') throw result.reason;
+  const method = action.replace('/', '.');
+  // In order, since a server may look an earlier one up when it restarts.
+  for (const seat of seats) {
+    const { name, methods } = seat.description;
+    if (name !== (server ?? name)) continue;
+    if (action === 'reset') await seat.beginTest();
+    else if (methods.includes(method)) await seat.call(method, Object.values(args));
+    else throw new Refusal(409, `${name} has no method ${method}`);
+  }
 }
 
 function asJson(loan: Loan, lease: string): string {

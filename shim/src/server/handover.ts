@@ -35,3 +35,8 @@ export function handoverOf(server: Server): Handover | undefined {
   // cast: only `handoverMember` sets it.
   return Reflect.get(server, HANDOVER) as Handover | undefined;
 }
+
+/** Makes {@link handoverOf} return undefined for a server. */
+export function withoutHandover(server: Server): Server {
+  return Object.assign(server, { [HANDOVER]: undefined });
+}

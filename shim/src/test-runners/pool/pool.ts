@@ -88,11 +88,15 @@ export class Pool {
   /** Resolves to a new copy of every server. */
   async lend(): Promise<Loan> {
     const templates = await this.#migrations.current();
-    const opening = templates.map((each) => Seat.open(each, this.#directory));
+    const isLinked = templates.some(({ plan }) => 'name' in plan.options || 'ip' in plan.options);
+    const network = isLinked ? `lease-${crypto.randomUUID()}` : undefined;
+    const seats: Seat[] = [];
     const end = async (): Promise<void> =>
-      void (await Promise.allSettled(opening.map(async (seat) => (await seat).close())));
+      void (await Promise.allSettled(seats.map((seat) => seat.close())));
     try {
-      const seats = await Promise.all(opening);
+      // In order, since a server may look an earlier one up when it starts.
+      for (const each of templates)
+        seats.push(await Seat.open(network ? each.within(network) : each, this.#directory));
       return { ...this.#describe(seats), seats, end };
     } catch (error) {
       await end();

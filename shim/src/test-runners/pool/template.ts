@@ -1,3 +1,4 @@
+import { withoutHandover } from '../../server/handover.ts';
 import type { Server, Snapshot } from '../../server/index.ts';
 import type { ServerPlan } from '../configuration.ts';
 
@@ -20,6 +21,13 @@ export class Template {
     this.plan = plan;
     this.#start = start;
     this.snapshot = snapshot;
+  }
+
+  /** Returns a template whose copies join a network. They are restored, since a spare would need their name. */
+  within(network: string): Template {
+    const start: Start = async (options) =>
+      withoutHandover(await this.#start({ ...options, network }));
+    return new Template(this.plan, start, this.snapshot);
   }
 
   /** Starts a copy. @param publish - The option of `start`. */
