@@ -23,13 +23,14 @@ import { say, textOf, type Steps } from '../toolchain/steps.ts';
 import { downloadLlvm } from '../toolchain/sysroot.ts';
 import { absent, hasCommand, requirePackageLists } from '../toolchain/system-packages.ts';
 import { emscripten, fetchEmscripten } from './emscripten.ts';
+import { fetchQemu, fetchWine, npmPins, qemu, wine } from './other-systems.ts';
 
 type Step<T = void> = (steps: Steps) => Promise<T>;
 
-/** A step that fills a scratch directory and commits it, unless that was done with the same lock. */
-function downloaded(part: string, what: string, fill: Step<unknown>): Step {
+/** A step that fills a scratch directory and commits it, unless that was done with the same lock and pins. */
+function downloaded(part: string, what: string, fill: Step<unknown>, pins = {}): Step {
   return async (steps) => {
-    const [stamp, key] = [steps.path('stamps', part), digest(JSON.stringify(lock))];
+    const [stamp, key] = [steps.path('stamps', part), digest(JSON.stringify({ ...lock, ...pins }))];
     // The stamp's further lines are the tested downloads that the part lacks.
     const [installed, ...lines] = textOf(stamp).split('\n');
     // cast: written below.
@@ -69,7 +70,7 @@ async function librariesOf(steps: Steps, packages: () => string[]): Promise<stri
   return dependencies(packages(), /^lib(?!llvm)/).filter(lacks);
 }
 
-/** The programs that run with sid's libraries. */
+/** The programs that run with the libraries of a newer release. */
 export const closures = {
   // WebKit draws with OpenGL even without a display. Its package does not name all that it links.
   webkit: closure(
@@ -78,6 +79,8 @@ export const closures = {
     libwayland-server0 libegl-mesa0 libgl1-mesa-dri libgles2 fonts-dejavu-core`,
   ),
   emscripten,
+  wine,
+  qemu,
   rust: debianRust,
   rustExtras: closure(
     'rust-extras',
@@ -279,6 +282,11 @@ export const developmentComponents: Record<string, Component> = {
   // An early one, which has JSPI only behind a flag.
   'node-24': { install: (steps) => fromConda(steps, 'node-24', 'nodejs=24.13') },
   'node-26': { install: (steps) => fromConda(steps, 'node-26', 'nodejs=26') },
+  wine: {
+    needs: () => absent('patchelf'),
+    install: downloaded('wine', 'Wine and Node.js for Windows (150 MB)', fetchWine, npmPins),
+  },
+  qemu: { install: downloaded('qemu', 'qemu and Node.js for arm64 (120 MB)', fetchQemu, npmPins) },
   actionlint: { install: (steps) => fromConda(steps, 'actionlint', 'actionlint=1.7.12') },
   // Debian 12 and 13 have the versions of the locked sources.
   grpc: {
