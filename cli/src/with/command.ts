@@ -1,5 +1,5 @@
 /** `backtab with`: runs a command of this machine while server packages run on threads of the tool. */
-import { spawn, type ChildProcess } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
@@ -19,6 +19,7 @@ import { serve, type HttpInterface } from './http.ts';
 import { Leases } from './leases.ts';
 import { preparePool, reportNotices } from './pool.ts';
 import { planServer, startAll, stopAll, watch, type Started } from './servers.ts';
+import { spawnCommand } from './spawn-command.ts';
 
 /** The options of `with`. */
 export interface WithOptions {
@@ -58,8 +59,7 @@ export async function runWith(words: readonly string[], options: WithOptions): P
     reportNotices();
     const forNodes = await admitNodes(servers, Object.keys(variables), gateways);
     const env = { ...process.env, ...variables, ...forNodes, BACKTAB_URL: http.url };
-    child = spawn(program, args, { stdio: 'inherit', env });
-    status = await statusOf(child, program);
+    status = await statusOf(() => (child = spawnCommand(program, args, env)), program);
     child = undefined;
     unwatch();
   } finally {
@@ -113,8 +113,9 @@ function forwardSignals(command: () => ChildProcess | undefined): void {
 }
 
 /** The status that a shell would report. */
-async function statusOf(child: ChildProcess, program: string): Promise<number> {
+async function statusOf(start: () => ChildProcess, program: string): Promise<number> {
   try {
+    const child = start();
     // cast: the arguments of the event.
     const [status, signal] = (await once(child, 'exit')) as [number, null] | [null, NodeJS.Signals];
     return status ?? 128 + constants.signals[signal];

@@ -34,6 +34,8 @@ export function runScript(
     cwd,
     env,
     shell: !args,
+    // The pool has no console, so Windows would open one.
+    windowsHide: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
