@@ -54,6 +54,23 @@ const files = {
       await ask('INCRBY count 100');
     });
     test('which closes without an error', async () => assert.deepEqual(await closed, [false]));
+    // Until its handle reads again, a socket is as one whose packets have not arrived.
+    async function onSlowLoopback() {
+      const socket = connect(server().port, server().host).on('error', () => {});
+      socket.write('PING\\r\\n');
+      await once(socket, 'data');
+      socket._handle.readStop();
+      setTimeout(() => socket._handle.readStart(), 500);
+      return socket;
+    }
+    let late;
+    test('a fault waits for a slow loopback', async () => {
+      const dropped = await onSlowLoopback();
+      await server().faults.dropConnections();
+      late = await onSlowLoopback();
+      assert.ok(dropped.closed);
+    });
+    test('and so does a reset', () => assert.ok(late.closed));
     describe('after a seed', () => {
       before(() => server('redis').seed(() => ask('INCRBY count 10')));
       for (const round of [1, 2])
@@ -84,7 +101,7 @@ test('the files of a run share one migration, and each test begins with its resu
 
   const { status, stdout } = await runner({});
   assert.equal(status, 0, stdout);
-  assert.match(stdout, /^# pass 16$/m);
+  assert.match(stdout, /^# pass 18$/m);
   assert.doesNotMatch(stdout, /backtab: /);
   const [pool = '', ...others] = readFileSync(join(cwd, 'migrated.log'), 'utf8').trim().split('\n');
   assert.deepEqual(others, []);

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { codeOf } from '../thrown.ts';
 import type { Configuration } from './configuration.ts';
+import { endingsOf } from './endings.ts';
 import { replacedIn } from './guard/guard.ts';
 import {
   addressOf,
@@ -112,16 +113,17 @@ export class Connection {
     return (await this.request({ type: 'lease' })) as Lease;
   }
 
-  async request(request: Request): Promise<unknown> {
+  /** @param servers - Those of the file's lease. */
+  async request(request: Request, servers: Lease['servers'] = []): Promise<unknown> {
     if (this.#socket.destroyed) throw ended();
+    const awaitEndings = endingsOf(request, servers);
     const id = this.#nextId++;
     send(this.#socket, { ...request, id });
     const answer = Promise.withResolvers<unknown>();
     this.#pending.set(id, answer);
     this.#socket.ref();
     const value = await answer.promise;
-    // A driver's pool has to see that its connections were reset, before the test takes one of them.
-    for (let turn = 0; turn < 2; turn++) await new Promise<void>((done) => void setImmediate(done));
+    await awaitEndings();
     return value;
   }
 

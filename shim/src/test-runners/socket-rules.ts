@@ -40,6 +40,17 @@ const STATE = Symbol.for('backtab.socket-rules');
 interface State {
   rules: SocketRules;
   env: NodeJS.ProcessEnv;
+  readonly clients: Set<Client>;
+}
+
+/** An open connection of this thread to a test server. */
+export interface Client {
+  readonly socket: Socket;
+  readonly port: number;
+  /** Resolves when the socket has told its driver of its end. */
+  readonly ended: Promise<void>;
+  /** Whether it is older than the last reset. */
+  isStale(): boolean;
 }
 
 type Emit = (event: string, ...args: unknown[]) => boolean;
@@ -59,7 +70,7 @@ export function applySocketRules(env: NodeJS.ProcessEnv): void {
   const json = env[RULES_VARIABLE];
   if (json === undefined) return;
   // cast: the pool has written it.
-  const state: State = { rules: JSON.parse(json) as SocketRules, env };
+  const state: State = { rules: JSON.parse(json) as SocketRules, env, clients: openClients() };
   const earlier: unknown = Reflect.get(Socket, STATE);
   if (earlier) return void Object.assign(earlier, state);
   Reflect.set(Socket, STATE, state);
@@ -77,6 +88,12 @@ export function applySocketRules(env: NodeJS.ProcessEnv): void {
   };
 }
 
+/** The connections that have not ended yet, also those of earlier test files. */
+export function openClients(): Set<Client> {
+  // cast: only `applySocketRules` sets it.
+  return (Reflect.get(Socket, STATE) as State | undefined)?.clients ?? new Set();
+}
+
 /** Lets this thread reach the user's own servers again. */
 export function allowOwnServers(): void {
   Object.assign(Reflect.get(Socket, STATE) ?? {}, { env: { [GUARD_SWITCH]: 'off' } });
@@ -85,7 +102,7 @@ export function allowOwnServers(): void {
 /** Is called before a socket has sent anything. Returns false if it has destroyed it. */
 function admit(socket: Socket, state: State, hostName: string | undefined): boolean {
   const server = state.rules.servers.find(({ port }) => port === socket.remotePort);
-  if (server !== undefined) hideResets(socket, server);
+  if (server !== undefined) watchClient(socket, server);
   const isHost = (host: string): boolean =>
     [hostName, socket.remoteAddress].some((each) => each && canonicalHost(each) === host);
   const refusal = server ? undefined : refusalOf(socket, state, isHost);
@@ -121,12 +138,26 @@ function refusalOf(
   );
 }
 
-function hideResets(socket: Socket, { isRedis, counter }: SocketRules['servers'][number]): void {
+/** Lists a socket in {@link openClients}, and hides the errors of resets. */
+function watchClient(
+  socket: Socket,
+  { port, isRedis, counter }: SocketRules['servers'][number],
+): void {
   const count = (): number => stat(counter, { throwIfNoEntry: false })?.size ?? NaN;
   const first = count();
+  let resolve: () => void;
+  // The Node.js of a test's child process may lack `Promise.withResolvers`.
+  const ended = new Promise<void>((done) => void (resolve = done));
+  const client = { socket, port, ended, isStale: () => count() > first + 1 };
+  openClients().add(client);
   const emit: Emit = socket.emit.bind(socket);
   socket.emit = (event: string, ...args: unknown[]): boolean => {
     if (event !== 'error' && event !== 'end' && event !== 'close') return emit(event, ...args);
+    // A listener would not do, because some drivers remove all of them.
+    if (event === 'close' || (event === 'end' && socket.allowHalfOpen)) {
+      openClients().delete(client);
+      resolve();
+    }
     // The effects of a fault pass as they are.
     if (first % 2 === 0 && count() === first) return emit(event, ...args);
     // ioredis prints each error. A client of Redis that throws has not begun to reconnect, so nothing is caught.

@@ -44,7 +44,7 @@ export class TestFile {
   }
 
   async request(request: Request): Promise<unknown> {
-    const value = await (await this.#connection).request(request);
+    const value = await (await this.#connection).request(request, this.lease.servers);
     if (request.type === 'reset') this.#resets++;
     return value;
   }
