@@ -1,7 +1,7 @@
 /** The files of a mounted directory of this machine, as a server's launcher needs them. */
 import { readKeepingLocks } from '../common/held-files.ts';
 import type { FrozenFiles } from '../page/frozen-disks.ts';
-import { replaceEntry, syncDirectory } from './replace-file.ts';
+import { makeDirectory, replaceEntry, syncDirectory } from './replace-file.ts';
 
 /** What a named disk and a directory of this machine have in common. */
 export interface StoredFiles {
@@ -77,7 +77,7 @@ export async function copyToDirectory(
   for (const name of names.slice(0, -1)) {
     parent = join(parent, name);
     const existing = await fs.lstat(parent).catch(() => undefined);
-    if (existing === undefined) await fs.mkdir(parent);
+    if (existing === undefined) await makeDirectory(parent);
     else if (!existing.isDirectory())
       throw Object.assign(new Error(`${parent} is not a directory; remove it`), {
         code: 'ENOTDIR',
@@ -97,15 +97,24 @@ export async function copyToDirectory(
   for (const { path, mode } of directories)
     await fs.mkdir(join(temporary, path), { mode: mode & allowed });
   const pending = entries.filter(({ type }) => type === 'file').values();
+  // On macOS, each sync of Node.js empties the drive's cache, which is slow. O_SYNC only hands the data to the
+  // drive there, and the syncs of the directories then flush all of it, with the names. Windows cannot sync those.
+  const { O_CREAT, O_EXCL, O_SYNC, O_WRONLY } = fs.constants;
+  const durably =
+    process.platform === 'win32'
+      ? { flag: 'wx', flush: true }
+      : { flag: O_WRONLY | O_CREAT | O_EXCL | O_SYNC };
   const copyFiles = async (): Promise<void> => {
     for (const { path, mode } of pending) {
       const bytes = await files.read(`${from}/${path}`);
-      await fs.writeFile(join(temporary, path), bytes, { mode, flag: 'wx', flush: true });
+      await fs.writeFile(join(temporary, path), bytes, { mode, ...durably });
     }
   };
-  // Concurrent syncs share the file system's commits.
+  // Concurrent writes share the file system's commits.
   await Promise.all(Array.from({ length: 8 }, copyFiles));
   for (const { path } of directories) await syncDirectory(join(temporary, path));
+  // Windows renames nothing over a directory, even an empty one. The rename reports any other obstacle.
+  if (process.platform === 'win32') await fs.rmdir(target).catch(() => undefined);
   await fs.rename(temporary, target);
   await syncDirectory(parent);
 }
