@@ -1,4 +1,4 @@
-/** The conventions of macOS, Windows and Ubuntu, none of which the tests run on. */
+/** The conventions of macOS, Windows and Ubuntu, without running on them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Platform, type Machine } from './platform.ts';

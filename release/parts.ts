@@ -200,6 +200,18 @@ export const packageParts: Part[] = [
     ...{ releaseOnly, needs },
     ports: ['postgres-18', 'mariadb-11', 'redis', 'valkey-9', 'memcached', 'mosquitto'],
   }),
+  node('windows', 'tests/packages/systems/windows*', {
+    ...{ releaseOnly, needs, setup: ['wine'], seconds: 150 },
+    ports: ['postgres-18', 'redis', 'python-3.13'],
+  }),
+  node('arm64', 'tests/packages/systems/arm64', {
+    ...{ releaseOnly, needs, setup: ['qemu'], seconds: 200 },
+    ports: ['postgres-18'],
+  }),
+  node('flushes', 'tests/packages/systems/flushes', {
+    ...{ releaseOnly, needs, setup: ['strace'] },
+    ports: ['postgres-18'],
+  }),
   ...pageParts,
   ...examples,
   ...otherNodes,
