@@ -184,9 +184,18 @@ export const packageParts: Part[] = [
     ofCheckout: true,
     setup: ['uv'],
   }),
-  node('databases', 'tests/packages/databases/!(clock|guide|migration-tools|publishing)', {
+  node('databases', 'tests/packages/databases/!(any-language|clock|guide|leases|migration-tools|publishing)', {
     ...databases,
     setup: ['python'],
+  }),
+  node('any-language', 'tests/packages/databases/any-language', {
+    ...{ releaseOnly, needs, ports: databases.ports },
+    setup: ['fixtures', 'go', 'rust'],
+  }),
+  node('leases', 'tests/packages/databases/leases', {
+    ...{ releaseOnly, needs, setup: ['fixtures'] },
+    ports: `postgres-18 mariadb-11 redis valkey-9 memcached mosquitto dnsmasq
+      nginx lighttpd haproxy python-3.13 php-8.4`.split(/\s+/),
   }),
   node('migration-tools', 'tests/packages/databases/migration-tools', {
     ...{ releaseOnly, needs, setup: ['migration-tools'] },

@@ -29,6 +29,7 @@
 #   gopls         the language server of Go, for the tests
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   wine, qemu    these with Node.js for Windows and for arm64, for `make release`
+#   fixtures      pytest-xdist and PostgreSQL's clients, for the tests of backtab with
 #   migration-tools  those of Debian, with which a test compares the option init
 #   actionlint    the checker of the hosted CI workflow
 #   strace        shows a test which files the browsers flush

@@ -228,6 +228,11 @@ export const developmentComponents: Record<string, Component> = {
     install: (steps) => unpacked('nginx')(steps).then(() => unpacked('memcached')(steps)),
   },
   python: { needs: () => absent(pythonModules.join(' ')) },
+  fixtures: {
+    needs: () =>
+      absent(`${pythonModules.join(' ')} python3-pytest-xdist=/usr/lib/python3/dist-packages/xdist
+        golang-github-lib-pq-dev=${goCode}/lib/pq postgresql-client=psql`),
+  },
   'migration-tools': {
     needs: () =>
       absent(`sql-migrate sqitch yoyo default-jre-headless=java postgresql-client=psql

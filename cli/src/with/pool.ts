@@ -7,10 +7,12 @@ import {
   type Loan,
   type ServerPlan,
 } from '../../../shim/src/tool.ts';
-import { messageOf, ToolError } from '../../../builder/errors.ts';
+import { errorCode, messageOf, ToolError } from '../../../builder/errors.ts';
 import { report } from '../common/output/report.ts';
 import { Refusal } from './http.ts';
 import type { Started } from './servers.ts';
+
+const IN_MOUNT = 'a server with data in a mount cannot be leased; use the option disk instead';
 
 /** Prints the warnings that were given to `notify`. */
 export const reportNotices = (): void => takeNotices().forEach(report);
@@ -47,8 +49,16 @@ export async function preparePool(
   const plans = originals.map(({ plan }) => plan);
   const configuration = { owner: process.pid, root, isWatching: false, servers: plans };
   let pool: Pool | undefined;
-  return () =>
-    (pool ??= new Pool(configuration, directory(), templates)).lend().finally(reportNotices);
+  return async () => {
+    try {
+      return await (pool ??= new Pool(configuration, directory(), templates)).lend();
+    } catch (error) {
+      // The command's own server has locked a host directory.
+      throw errorCode(error) === 'EBUSY' ? new Refusal(409, IN_MOUNT) : error;
+    } finally {
+      reportNotices();
+    }
+  };
 }
 
 /** Why a server cannot be leased. */
@@ -57,7 +67,7 @@ function obstacleOf({ plan: { name, options }, server }: Started): string | unde
     return `${name} cannot be leased, because its server has no method "snapshot"`;
   const mounts: unknown[] = Object.values(options['mounts'] ?? {});
   return mounts.some((mount) => 'disk' in Object(mount))
-    ? `${name} cannot be leased, because a snapshot has no mounted disks; use the option disk instead`
+    ? IN_MOUNT
     : undefined;
 }
 

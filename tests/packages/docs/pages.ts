@@ -12,11 +12,11 @@ export const packagePages: Readonly<Record<string, string[]>> = {
   'docs/reference/php.md': ['php-8.4', 'nginx'],
 };
 
-// The blocks of the generated API reference are signatures. tests/packages/databases runs "Databases in tests",
+// The blocks of the generated API reference are signatures. tests/packages/databases runs the two guides to databases,
 // tests/packages/npm "Adding a server", and the tests of Python's port run its page and the guide to static sites.
 // tests/browser/hosting runs "In your front-end project", and tests/browser/prompt "Embed a prompt".
 const elsewhere =
-  /^docs\/(reference\/api\/|guide\/(adding-a-server|databases-in|front-end|prompt|static-site)|reference\/python)/;
+  /^docs\/(reference\/api\/|guide\/(adding-a-server|any-language|databases-in|front-end|prompt|static-site)|reference\/python)/;
 
 /** The pages that follow.ts runs. */
 export const followedPages = pages.filter(

@@ -1,0 +1,120 @@
+/** Leases of every kind of server. ports/redis/tests/leases.test.ts has the rules of the interface. */
+import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { backtabCommand } from '../../../release/installed.ts';
+import { ServerProject } from '../../../release/servers/packed.ts';
+import { lending, post } from '../../support/leases.ts';
+import { run, runOk } from '../../support/sdk.ts';
+import { write } from './project.ts';
+
+const project = new ServerProject();
+const cwd = project.directory;
+after(() => project[Symbol.dispose]());
+for (const name of ['postgres-18', 'redis', 'nginx', 'php-8.4']) await project.install(name);
+write(cwd, 'db/1.sql', 'CREATE TABLE users (id serial);');
+
+const INSERT = 'INSERT INTO users DEFAULT VALUES RETURNING id';
+const insert = async (url: string) => Number((await runOk('psql', [url, '-XqAtc', INSERT])).stdout);
+const increment = async (url = '') =>
+  Number((await runOk('redis-cli', ['-u', url, 'INCR', 'n'])).stdout);
+const runWith = (...words: string[]) =>
+  run(process.execPath, [backtabCommand, 'with', ...words, '--', 'echo', 'ran'], { cwd });
+
+for (const more of [[], ['name=db']]) {
+  test(`two servers are reset alone or together, with [${more.join()}]`, async () => {
+    const options = ['migrations=db', `migrate=psql -c '${INSERT}'`, ...more];
+    await using tool = await lending(cwd, 'postgres-18', ...options, 'redis');
+    assert.equal(await insert(tool.shared), 2);
+    const { lease, url, servers } = await tool.lease();
+    const countsAfter = async (action: string): Promise<number[]> => {
+      await post(`${lease}/${action}`);
+      return [await insert(url), await increment(servers['redis']?.url)];
+    };
+    assert.deepEqual(await countsAfter('faults/dropConnections'), [2, 1]);
+    assert.deepEqual(await countsAfter('reset?server=redis'), [3, 1]);
+    assert.deepEqual(await countsAfter('reset?server=postgres-18'), [2, 2]);
+    await run('redis-cli', ['-u', servers['redis']?.url ?? '', 'SHUTDOWN']);
+    assert.deepEqual(await countsAfter('reset'), [2, 1]);
+    await post(`${lease}/faults/latency?ms=30000`);
+    await post(`${lease}/faults/fillDisk`);
+    assert.deepEqual(await countsAfter('reset'), [2, 1]);
+  });
+}
+
+test('a lease has nothing that a command has written, also on a disk', async () => {
+  for (const [words, shared, leased] of [
+    [[], 1, 1],
+    [['disk=kept'], 1, 1],
+    [['disk=kept', 'migrate=redis-cli -u $REDIS_URL INCRBY n 10'], 12, 11],
+  ] as const) {
+    await using tool = await lending(cwd, 'redis', ...words);
+    assert.equal(await increment(tool.shared), shared);
+    assert.equal(await increment((await tool.lease()).url), leased);
+  }
+});
+
+test('data in a mount cannot be leased', async () => {
+  mkdirSync(join(cwd, 'data'));
+  for (const mount of ['{"directory":"data"}', '{"disk":"mounted"}']) {
+    await using tool = await lending(cwd, 'redis', `mounts./data:=${mount}`);
+    const { status } = await fetch(`${tool.base}/leases`, { method: 'POST' });
+    assert.equal(status, 409, mount);
+  }
+});
+
+test('a proxy reaches the backend of its own lease', async () => {
+  const proxy = 'server=location /index { proxy_pass http://10.0.0.9; proxy_pass_header Date; }';
+  const backend = ['php-8.4', 'ip=10.0.0.9', 'app.index.html=hello', 'port:=80', 'args=-S', 'args=0.0.0.0:80'];
+  await using tool = await lending(cwd, ...backend, 'nginx', proxy);
+  const leases = await Promise.all([tool.lease(), tool.lease()]);
+  for (const [index, { lease, env }] of leases.entries()) {
+    await post(`${lease}/reset`);
+    await post(`${lease}/clock/set?time=205${index}-06-01&server=php-8.4`);
+    const response = await fetch(new URL('/index.html', env['NGINX_URL']));
+    assert.equal(await response.text(), 'hello');
+    assert.match(response.headers.get('date') ?? '', new RegExp(`Jun 205${index}`));
+  }
+});
+
+for (const [name = '', ...options] of [
+  ['mariadb-11', 'migrations=@db/1.sql'],
+  ['valkey-9'],
+  ['memcached'],
+  ['mosquitto'],
+  ['dnsmasq'],
+  ['lighttpd'],
+  ['haproxy', 'config=listen web\n mode http\n bind :80\n http-request return status 200\n'],
+  ['python-3.13', 'module=http.server', 'port:=8000'],
+  ['php-8.4', 'app.index.php=hello'],
+]) {
+  test(`${name} can be leased`, async () => {
+    await project.install(name);
+    await using tool = await lending(cwd, name, ...options);
+    const { lease } = await tool.lease();
+    for (const action of ['clock/advance?ms=1000', 'faults/crash', 'faults/heal', 'reset'])
+      await post(`${lease}/${action}`);
+    await post(lease, 'DELETE');
+  });
+}
+
+test("a user's module keeps its own option migrate", async () => {
+  const server = `{ url: '', exited: new Promise(() => {}), stop() {} }`;
+  write(cwd, 'own.js', `export const start = ({ migrate }) => (console.log(migrate), ${server});`);
+  assert.equal((await runWith('./own.js', 'migrate=latest')).stdout, 'latest\nran\n');
+});
+
+test('the command does not run after a mistake in the migrations', async () => {
+  for (const [message, ...words] of [
+    [/status 3. Its last output was:\nwhy/, 'redis', 'migrate=echo why; exit 3'],
+    [/one shell command/, 'redis', 'migrate=a', 'migrate=b'],
+    [/redis cannot load migrations/, 'redis', 'migrations=db'],
+    [/"missing" is no file or folder/, 'postgres-18', 'migrations=missing'],
+    [/whole number/, '--max-leases=0', 'redis'],
+  ] as const) {
+    const { status, stdout, stderr } = await runWith(...words);
+    assert.deepEqual([status, stdout], [125, '']);
+    assert.match(stderr, message);
+  }
+});
