@@ -184,10 +184,14 @@ export const packageParts: Part[] = [
     ofCheckout: true,
     setup: ['uv'],
   }),
-  node('databases', 'tests/packages/databases/!(any-language|clock|guide|leases|migration-tools|publishing)', {
-    ...databases,
-    setup: ['python'],
-  }),
+  node(
+    'databases',
+    'tests/packages/databases/!(any-language|clock|guide|leases|migration-tools|publishing)',
+    {
+      ...databases,
+      setup: ['python'],
+    },
+  ),
   node('any-language', 'tests/packages/databases/any-language', {
     ...{ releaseOnly, needs, ports: databases.ports },
     setup: ['fixtures', 'go', 'rust'],

@@ -41,7 +41,7 @@ test('the window grows only when nothing moves, and up to the limit', async (t) 
 
 test('a slow start is no stall, and a failed start or a client that left takes no room', async (t) => {
   const { ask, after } = setUp(t, 5, 1);
-  const [start, client] = [Promise.withResolvers<void>(), new AbortController()];
+  const [start, client] = [Promise.withResolvers<undefined>(), new AbortController()];
   ask('a', () => start.promise);
   ask('b', undefined, client);
   ask('c');

@@ -15,7 +15,7 @@ function defaultLimit(): number {
 
 interface Waiter {
   admit(): void;
-  /** Begins its timeout again, or suspends it while the window can still grow. */
+  /** Begins its timeout again, or suspends it while servers start or the window can grow. */
   restartTimeout(): void;
 }
 
@@ -66,20 +66,20 @@ export class Admission {
 
   #wait(timeoutMs: number, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const { promise, resolve, reject } = Promise.withResolvers<undefined>();
     let timer: NodeJS.Timeout | undefined;
     const end = (error?: Error): void => {
       clearTimeout(timer);
       this.#queue.delete(waiter);
       if (error) reject(error);
-      else resolve();
+      else resolve(undefined);
     };
     const full = `the limit of leases is ${this.#limit}, and none has ended for ${timeoutMs} ms; release one, run fewer tests at a time, or raise --max-leases`;
     const waiter: Waiter = {
       admit: end,
       restartTimeout: () => {
         clearTimeout(timer);
-        if (this.#window === this.#limit)
+        if (this.#window === this.#limit && this.#starting === 0)
           timer = setTimeout(() => end(new Refusal(503, full)), timeoutMs).unref();
       },
     };

@@ -61,7 +61,7 @@ export class Leases {
     const [collection, id, ...action] = path;
     if (collection !== 'leases')
       throw new Refusal(404, 'there is no such path; begin with POST $BACKTAB_URL/leases');
-    if (id === undefined) return await this.#grant(call);
+    if (id === undefined) return this.#grant(call);
     const lease = this.#byId.get(id);
     if (lease === undefined)
       throw new Refusal(

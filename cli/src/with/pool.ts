@@ -66,9 +66,7 @@ function obstacleOf({ plan: { name, options }, server }: Started): string | unde
   if (typeof server.snapshot !== 'function')
     return `${name} cannot be leased, because its server has no method "snapshot"`;
   const mounts: unknown[] = Object.values(options['mounts'] ?? {});
-  return mounts.some((mount) => 'disk' in Object(mount))
-    ? IN_MOUNT
-    : undefined;
+  return mounts.some((mount) => 'disk' in Object(mount)) ? IN_MOUNT : undefined;
 }
 
 /** Leaves out what only the command's own server can have. */

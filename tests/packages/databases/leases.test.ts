@@ -66,7 +66,14 @@ test('data in a mount cannot be leased', async () => {
 
 test('a proxy reaches the backend of its own lease', async () => {
   const proxy = 'server=location /index { proxy_pass http://10.0.0.9; proxy_pass_header Date; }';
-  const backend = ['php-8.4', 'ip=10.0.0.9', 'app.index.html=hello', 'port:=80', 'args=-S', 'args=0.0.0.0:80'];
+  const backend = [
+    'php-8.4',
+    'ip=10.0.0.9',
+    'app.index.html=hello',
+    'port:=80',
+    'args=-S',
+    'args=0.0.0.0:80',
+  ];
   await using tool = await lending(cwd, ...backend, 'nginx', proxy);
   const leases = await Promise.all([tool.lease(), tool.lease()]);
   for (const [index, { lease, env }] of leases.entries()) {

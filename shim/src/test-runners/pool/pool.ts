@@ -91,8 +91,9 @@ export class Pool {
     const isLinked = templates.some(({ plan }) => 'name' in plan.options || 'ip' in plan.options);
     const network = isLinked ? `lease-${crypto.randomUUID()}` : undefined;
     const seats: Seat[] = [];
-    const end = async (): Promise<void> =>
-      void (await Promise.allSettled(seats.map((seat) => seat.close())));
+    const end = async (): Promise<void> => {
+      await Promise.allSettled(seats.map((seat) => seat.close()));
+    };
     try {
       // In order, since a server may look an earlier one up when it starts.
       for (const each of templates)

@@ -38,17 +38,21 @@ export function runScript(
     windowsHide: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
+  // A signal can end `backtab with` meanwhile.
+  const kill = (): void => void child.kill();
+  process.once('exit', kill);
   let output = '';
   const keep = (text: string): void => void (output = (output + text).slice(-KEPT_OUTPUT));
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', keep);
   return new Promise((resolve, reject) => {
     const fail = (what: string): void => reject(errorWithOutput(`${title} ${what}`, output));
     const timer = setTimeout(() => {
-      child.kill();
+      kill();
       fail(`did not end within ${timeoutMs} ms; let it close its connections, or raise timeoutMs`);
     }, timeoutMs);
     child.on('error', reject).on('close', (status, signal) => {
       clearTimeout(timer);
+      process.off('exit', kill);
       if (status === 0) resolve();
       else fail(`failed with ${signal ?? `status ${status}`}`);
     });
