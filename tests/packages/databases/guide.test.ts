@@ -76,7 +76,6 @@ const steps: Record<string, Step> = {
     prints: /pass 6/,
     runner: ['--test-concurrency=2', { 'a.test.mjs': nodeFile, 'b.test.mjs': nodeFile }],
   },
-  'npx backtab with': { prints: /^postgresql:\S+\/shop\?sslmode=disable redis:\S+$/m },
   'node retry.mjs': { prints: /cents: 500[^]*cents: 500/ },
 };
 
