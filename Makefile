@@ -23,6 +23,7 @@
 # make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too
 # make release  build the packages, install them, and run all tests on them; PACKAGE=redis: those of one
 # make dist     write the npm packages of a release to build/dist; PORTS='zlib lz4' SERVERS=redis: only these
+# make publish  upload the packages in build/dist to an npm registry: REGISTRY=URL
 # make lock     put Debian's current files into builder/sources.lock.json; ONLY=bookworm/source/redis: update or add one
 # make minimal  install and use them in a root that has only Node.js, conda-forge's clang and Firefox, as root
 # make bench    measure what the performance page shows; SUITE=calls: one suite; SUITE=all: everything
@@ -218,7 +219,7 @@ posix-tests: typescript
 	@set -f; BACKTAB_SAMPLE=$(SAMPLE) BACKTAB_SEED=$(SEED) \
 	  $(node) --disable-warning=ExperimentalWarning tests/linux/posix/main.ts $(INTERFACE)
 
-.PHONY: fresh-typescript release previous-release dist minimal
+.PHONY: fresh-typescript release previous-release dist publish minimal
 # Files of earlier builds must not be packed.
 fresh-typescript: | setup
 	@rm -rf build/cli shim/dist
@@ -234,6 +235,10 @@ previous-release: | setup
 dist: fresh-typescript
 	@$(node) release/dist/main.ts $(if $(filter-out undefined,$(origin PORTS)),--ports '$(PORTS)') \
 	  $(if $(filter-out undefined,$(origin SERVERS)),--servers '$(SERVERS)')
+
+publish:
+	@sdk/setup.sh npm
+	@$(node) release/publish.ts '$(REGISTRY)'
 
 minimal: typescript
 	@sdk/setup.sh conda

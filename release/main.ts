@@ -71,6 +71,7 @@ async function release(subjects: readonly string[], words: readonly string[]): P
   const [edited] = editedFiles();
   if (edited) problems.push(`${edited} was changed during this run; run make release again.`);
   console.log(['', formatTable(parts, results), '', ...problems].join('\n'));
+  if (isWhole && problems.length === 0) distribution.markTested();
   if (problems.length > 0) console.log('The release is NOT complete.');
   else if (isWhole) console.log('The release is complete: build/dist has the tested packages.');
   else

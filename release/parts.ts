@@ -278,6 +278,11 @@ export const packageParts: Part[] = [
   node('dist', 'tests/packages/npm/release', sdk),
   node('dist', 'tests/packages/npm/release-twice', { ...sdk, ofCheckout: true }),
   node('dist', 'tests/packages/npm/release-source', { long, needs, ofCheckout: true }),
+  node('registry', 'tests/packages/npm/release-publish', {
+    ...sdk,
+    releaseOnly,
+    ports: ['postgres-18', 'zlib'],
+  }),
   node('workflow', 'tests/packages/npm/release-workflow', {
     ...sdk,
     releaseOnly,

@@ -1,6 +1,6 @@
 /** The directory of a release: its packages, the sources that their licenses ask for, and SHA256SUMS. */
 import { hash } from 'node:crypto';
-import { appendFileSync, globSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, copyFileSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative, basename } from 'node:path';
 import { buildLimit } from '../../builder/ports/jobs.ts';
 import type { Recipe } from '../../builder/ports/recipe.ts';
@@ -14,7 +14,9 @@ export class Distribution {
 
   constructor(directory: string) {
     this.#directory = directory;
-    for (const file of globSync(['backtab-*.{tgz,tar}', 'SHA256SUMS'], { cwd: directory }))
+    for (const file of globSync(['backtab-*.{tgz,tar}', 'SHA256SUMS', 'TESTED'], {
+      cwd: directory,
+    }))
       rmSync(join(directory, file));
   }
 
@@ -28,6 +30,11 @@ export class Distribution {
       if (source !== undefined) this.#list(source);
     }
     return tarballs;
+  }
+
+  /** Records that these files have passed all tests, which `make publish` requires. */
+  markTested(): void {
+    copyFileSync(join(this.#directory, 'SHA256SUMS'), join(this.#directory, 'TESTED'));
   }
 
   #list(path: string): void {
