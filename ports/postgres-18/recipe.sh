@@ -4,3 +4,4 @@ kind=server
 release=sid
 package=postgresql-18
 companions=shell
+sources+=' pg-cron pgtap'

@@ -17,6 +17,7 @@ import { warnOfDockerVariables, type DockerVariables } from '../shared/warnings.
 import { changesOf } from './changes.ts';
 import { targetOf } from './clients.ts';
 import { CLOCK } from './clock.ts';
+import { cronClock, cronSettings } from './cron.ts';
 import { FORMATS, timeZoneOf } from './defaults.ts';
 import { DATA, dataDirectoryOf, directoryIn, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
@@ -86,8 +87,17 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       JSON.stringify([login, locale]) === JSON.stringify([loginOf(origin ?? {}), origin?.locale]);
     const zones = timeZone !== undefined &&
       isSimulated(options, storage) && { timezone: timeZone, log_timezone: timeZone };
+    const cron = cronSettings(
+      [
+        ...Object.entries(options.settings ?? {}).map((setting) => setting.join('=')),
+        ...(options.args ?? []),
+        textOf(storage.given(`${directory}/postgresql.conf`) ?? ''),
+      ],
+      login,
+    );
     const settings = {
       ...zones,
+      ...cron,
       ...options.settings,
       port,
       ...(hasOurRules && { hba_file: HBA_FILE }),
@@ -123,9 +133,9 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
         const target = { ...targetOf(postgres, options, env), signal: running.ended };
         await load(init, login, target, options.skipUnnumbered);
       },
-      clock: CLOCK,
+      clock: cron ? cronClock(login) : CLOCK,
       isSlowToWarm: true,
-      isPassive: true,
+      isPassive: cron === undefined,
       changes: changesOf(login),
       save: (running) => save(running, login),
     };
@@ -216,6 +226,8 @@ async function loaded(options: PostgresOptions): Promise<FrozenDisk> {
       skipUnnumbered: options.skipUnnumbered,
       settings,
       files,
+      // pg_cron stores it with each job.
+      port: options.port,
     });
   // Other settings may name files in mounts, which this server lacks.
   const formats = Object.entries(settings ?? {}).filter(([key]) =>

@@ -8,7 +8,7 @@
 folder=${port##*/}
 [ -v target ] || target=$out/${folder/postgres/postgresql}
 [ -v contrib ] || mapfile -t contrib < <(cd contrib && dirname -- */Makefile |
-  grep -vE '_pl(perl|python)$|^(oid2name|vacuumlo|sepgsql|vector)$')
+  grep -vE '_pl(perl|python)$|^(oid2name|pg_cron|vacuumlo|sepgsql|vector)$')
 [ -v clients ] || clients=(bin/{initdb/initdb,pg_basebackup/pg_basebackup,pgbench/pgbench,psql/psql}
   bin/pg_dump/pg_{dump,dumpall,restore} test/regress/pg_regress)
 
@@ -30,6 +30,16 @@ make -C contrib $(printf 'install-%s-recurse ' "${contrib[@]}") "${install[@]}" 
   --eval="openssl.o: private override CPPFLAGS += -include $PWD/backtab/legacy_ciphers.h"
 [ -d contrib/vector ] || cp -r "$unpacked/pgvector" contrib/vector
 make -C contrib/vector -f "$PWD/backtab/pgvector.mk" install "${install[@]}"
+if [ -d "$unpacked/pg-cron" ]; then
+  [ -d contrib/pg_cron ] || cp -r "$unpacked/pg-cron" contrib/pg_cron
+  make -C contrib/pg_cron -f "$PWD/backtab/pg_cron.mk" install "${install[@]}"
+fi
+if [ -d "$unpacked/pgtap" ]; then
+  tap=$(sed -n "s/^default_version = '\(.*\)'/\1/p" "$unpacked/pgtap/pgtap.control")
+  cp "$unpacked/pgtap/pgtap.control" root/usr/share/postgresql/extension
+  sed "s/__OS__/linux/; s/__VERSION__/${tap%.*}/" "$unpacked/pgtap/sql/pgtap.sql.in" \
+    >"root/usr/share/postgresql/extension/pgtap--$tap.sql"
+fi
 make -C src/test/regress install-lib "${install[@]}"
 cp src/test/regress/regress.so root/usr/lib/postgresql
 cp -r added/. root/usr

@@ -19,6 +19,9 @@ build() {
   configure --prefix=/usr --disable-rpath --without-readline --with-{icu,libxml,libxslt,lz4,ssl=openssl,uuid=e2fs,zstd} \
     "ICU_CFLAGS=-I$prefix/include" 'ICU_LIBS=-licu-collation -lstdc++'
   make -C src/backend generated-headers
+  # With the server's objects, a change to an extension does not compile them again.
+  # shellcheck disable=SC2016
+  make -C src/backend -f Makefile -f - objects <<<'objects: $(SUBDIROBJS)'
 }
 
 programs() {

@@ -79,9 +79,9 @@ export function testContents(port: string): void {
     const query = async (input: string): Promise<string> =>
       (await server.psql(['-qAt'], { input })).trim();
 
-    await t.test('every extension can be created', async () => {
+    await t.test('every extension that needs no preloading can be created', async () => {
       const count = await query(`SELECT format('CREATE EXTENSION IF NOT EXISTS %I CASCADE', name)
-        FROM pg_available_extensions \\gexec
+        FROM pg_available_extensions WHERE name <> 'pg_cron' \\gexec
         SELECT count(*) FROM pg_extension`);
       assert.ok(Number(count) >= 46, count);
     });

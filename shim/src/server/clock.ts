@@ -43,13 +43,12 @@ function parseIso(text: string): number {
 /**
  * Resolves when the program sees another time.
  *
- * @param name - The argument that a TypeError is about.
  * @param choose - Returns the new time, given the server's present one.
  */
 export async function moveClock(
   supervisor: Supervisor,
   { title, clock: rules = {} }: Recipe,
-  name: string,
+  method: 'set' | 'advance',
   choose: (nowMs: number) => number,
 ): Promise<void> {
   const { slot } = supervisor;
@@ -59,7 +58,7 @@ export async function moveClock(
   if (clocks === undefined) throw new Error("the server's worker has not told its time");
   const nowMs = clocks.systemMs + supervisor.clockOffsetMs;
   const timeMs = choose(nowMs);
-  const argument = new JsonValue(timeMs, [name]);
+  const argument = new JsonValue(timeMs, [method === 'set' ? 'time' : 'ms']);
   const { latestMs = LATEST_MS, waits, timers } = rules;
   if (timeMs < 0 || timeMs > latestMs) {
     const range = `between 1970 and ${new Date(latestMs).toISOString()}`;
@@ -70,8 +69,10 @@ export async function moveClock(
     throw argument.error(`${title} can go forward by only 100 years in all; restore it first`);
   supervisor.touch();
   const offsetMs = timeMs - clocks.systemMs;
-  const stepping = slot
-    .request({ type: 'step-clock', step: { offsetMs, monotonicStepMs, waits, timers } })
-    .then(() => (supervisor.clockOffsetMs = offsetMs));
+  const step = async (): Promise<void> => {
+    await slot.request({ type: 'step-clock', step: { offsetMs, monotonicStepMs, waits, timers } });
+    supervisor.clockOffsetMs = offsetMs;
+  };
+  const stepping = rules.around?.(supervisor.running, step, method) ?? step();
   await supervisor.inTime('setting the clock', stepping);
 }

@@ -84,22 +84,25 @@ export async function launch<Options extends ServerOptions>(
 }
 
 function clockOf(instance: AnyInstance, inTurn: InTurn): ServerClock {
-  const move = async (name: string, read: () => (nowMs: number) => number): Promise<void> => {
+  const move = async (
+    method: keyof ServerClock,
+    read: () => (nowMs: number) => number,
+  ): Promise<void> => {
     try {
       const choose = read();
-      await inTurn(() => moveClock(instance.supervisor, instance.recipe, name, choose));
+      await inTurn(() => moveClock(instance.supervisor, instance.recipe, method, choose));
     } catch (error) {
       rethrowWithCode(error);
     }
   };
   return {
     set: (time) =>
-      move('time', () => {
+      move('set', () => {
         const timeMs = readTime(time);
         return () => timeMs;
       }),
     advance: (ms) =>
-      move('ms', () => {
+      move('advance', () => {
         const stepMs = readDuration(ms);
         return (nowMs) => nowMs + stepMs;
       }),

@@ -80,6 +80,8 @@ export interface ClockRules {
    * reading of a changed clock takes a stack trace.
    */
   readonly timers?: readonly string[];
+  /** Talks to the program before and after a change of its clock, which `step` makes. */
+  around?(running: Running, step: () => Promise<void>, method: 'set' | 'advance'): Promise<void>;
 }
 
 /** How `backtab/test` notices that a reset discards what clients did outside a test. */
