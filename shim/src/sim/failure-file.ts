@@ -230,7 +230,7 @@ export function readFailureFile(text: string): FailureFile {
     }));
     const { failOnChildCrash, expectation } = document;
     const { families, network, processors, timeLimitMs } = document;
-    const rules = document.version < 2 ? 1 : 2;
+    const rules = document.version < 2 ? 1 : document.version < 3 ? 2 : 3;
     return {
       nodes,
       faults: families,
