@@ -5,8 +5,9 @@
  */
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { availableParallelism } from 'node:os';
-import { matchesGlob } from 'node:path';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join, matchesGlob } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import {
   formatReport,
@@ -33,12 +34,13 @@ interface Tally {
 function build(chosen: readonly Scenario[]): void {
   const ports = [...new Set(chosen.flatMap((each) => each.ports ?? []))];
   const targets = [...new Set(chosen.flatMap((each) => each.targets ?? []))];
-  const make = (...args: string[]): void => {
-    if (spawnSync('make', ['-s', ...args], { cwd: root, stdio: 'inherit' }).status !== 0)
-      process.exit(1);
+  const components = [...new Set(chosen.flatMap((each) => each.setup ?? []))];
+  const run = (command: string, ...args: string[]): void => {
+    if (spawnSync(command, args, { cwd: root, stdio: 'inherit' }).status !== 0) process.exit(1);
   };
-  if (ports.length > 0) make('gallery', `PROGRAM=${ports.join(' ')}`);
-  if (targets.length > 0) make('wasm', `targets=--target ${targets.join(' ')}`);
+  if (components.length > 0) run('sdk/setup.sh', ...components);
+  if (ports.length > 0) run('make', '-s', 'gallery', `PROGRAM=${ports.join(' ')}`);
+  if (targets.length > 0) run('make', '-s', 'wasm', `targets=--target ${targets.join(' ')}`);
 }
 
 /** Runs seeds on all cores, until one fails. */
@@ -64,6 +66,19 @@ async function search({ name, finds }: Scenario, seeds: number): Promise<Tally> 
   return tally;
 }
 
+/** Resolves to whether the native program fails in the same way. */
+async function confirm(scenario: Scenario, failureFile: string): Promise<boolean> {
+  const { name, finds } = scenario;
+  const file = join(root, 'build/sim-proof', `${name}.json`);
+  mkdirSync(join(file, '..'), { recursive: true });
+  writeFileSync(file, failureFile);
+  using directory = mkdtempDisposableSync(join(tmpdir(), `${name}-`));
+  const output = (await scenario.native?.({ file, directory: directory.path })) ?? '';
+  const found = finds?.exec(output)?.[0];
+  console.log(found ? `ok     ${name} on Linux: ${found}` : `FAILED ${name} on Linux:\n${output}`);
+  return found !== undefined;
+}
+
 /** Resolves to whether the outcome is the known one. */
 async function prove(scenario: Scenario): Promise<boolean> {
   const { name, finds } = scenario;
@@ -78,14 +93,16 @@ async function prove(scenario: Scenario): Promise<boolean> {
       ? `${runs} seeds pass${losses}`
       : `seed ${failed.seed} fails: ${finds?.exec(reportOf(failed))?.[0] ?? failed.failure.kind}`;
   console.log(`${isKnown ? 'ok    ' : 'FAILED'} ${name}: ${outcome}`);
-  if (failed !== undefined && (seeds === 1 || !isKnown)) {
-    const { finding } = await (
-      await simulation(options)
-    ).search({ seeds: [failed.seed, failed.seed] });
+  const isReported = seeds === 1 || !isKnown;
+  if (failed === undefined || (!isReported && scenario.native === undefined)) return isKnown;
+  const sim = await simulation(options);
+  const { finding } = await sim.search({ seeds: [failed.seed, failed.seed] });
+  if (isReported) {
     console.log(`\n${finding === undefined ? 'The replay passes.' : formatReport(finding)}\n`);
     console.log(`Replay it with: make sim-proof SCENARIO=${name} SEED=${failed.seed} SEEDS=1`);
   }
-  return isKnown;
+  if (scenario.native === undefined) return isKnown;
+  return confirm(scenario, await sim.failureFile(finding?.shrunk ?? failed));
 }
 
 const patterns = process.argv.length > 2 ? process.argv.slice(2) : ['*'];

@@ -22,11 +22,23 @@ export interface Scenario {
   readonly ports?: readonly string[];
   /** The same for targets of `make wasm`. */
   readonly targets?: readonly string[];
+  /** The components of `sdk/setup.sh` that it needs. */
+  readonly setup?: readonly string[];
   /** How many seeds run by default. */
   readonly seeds: number;
   /** If there is a bug, what the report of a failing seed says. Otherwise all seeds must pass. */
   readonly finds?: RegExp;
   options(): SimulationOptions | Promise<SimulationOptions>;
+  /** Repeats the bug with a native program, and returns its output, which `finds` must match too. */
+  native?(failure: Confirmation): string | Promise<string>;
+}
+
+/** What a native check starts from. */
+export interface Confirmation {
+  /** The failure file of the shrunk run. */
+  readonly file: string;
+  /** A directory for the native program's files, which is removed afterwards. */
+  readonly directory: string;
 }
 
 /** The report of a run as it is, without shrinking. */
