@@ -25,6 +25,7 @@
 #   rust-oldest   the oldest Rust that backtab cargo supports, and Node.js, from conda-forge
 #   go-oldest     the oldest Go that backtab go supports, from conda-forge
 #   badger        a database in Go, for the tests
+#   go-stores     further stores in Go, for `make sim-proof`
 #   go-libraries  common libraries of Go, for the tests
 #   gopls         the language server of Go, for the tests
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`

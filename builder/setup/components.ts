@@ -97,6 +97,12 @@ export const closures = {
     'golang-github-dgraph-io-badger-dev',
     /^golang-.*(dgraph.*|xxhash.*|farm|humanize|google-protobuf|flatbuffers|compress|x-(net|sys)|otel|auto-sdk|logr-.*)-dev/,
   ),
+  goStores: closure(
+    'go-stores',
+    `golang-github-coreos-bbolt-dev golang-github-syndtr-goleveldb-dev golang-github-tidwall-buntdb-dev
+    golang-github-tidwall-wal-dev golang-github-hashicorp-raft-dev`,
+    /^golang-.*(bbolt|goleveldb|snappy|tidwall-.*|armon-go-metrics|hashicorp-(raft|go-hclog|go-msgpack|go-immutable-radix|golang-lru)|fatih-color|colorable|isatty)-dev/,
+  ),
   goSqlite,
   crates: closure(
     'crates',
@@ -270,6 +276,11 @@ export const developmentComponents: Record<string, Component> = {
   badger: {
     install: downloaded('badger', 'Badger', (steps) =>
       unpackClosure(closures.badger, steps.scratch('badger')),
+    ),
+  },
+  'go-stores': {
+    install: downloaded('go-stores', 'some stores in Go', (steps) =>
+      unpackClosure(closures.goStores, steps.scratch('go-stores')),
     ),
   },
   gopls: { install: downloaded('gopls', 'gopls', (steps) => steps.fetchSid('gopls', 'gopls')) },
