@@ -48,11 +48,11 @@ export async function simulationOf(path: string, bytes: Uint8Array): Promise<Sim
   const expand = expander(addresses);
   const nodes = new Map<NodePlan, SimNodeOptions>();
   for (const node of startOrder(plan.nodes)) {
-    const { name, workload, needs, after } = node;
+    const { name, workload, needs, after, restart } = node;
     const description = expandDescription(node, expand);
     const endpoints = [...needs.flatMap((each) => addresses.get(each) ?? []), ...node.waitFor];
     const waitFor = [...new Set(endpoints.map(({ host, port }) => `${host}:${port}`))];
-    const common = { ...description, name, workload, waitFor, after };
+    const common = { ...description, name, workload, waitFor, after, restart };
     if (node.server === undefined) {
       const { program, files, seed } = node;
       nodes.set(node, { ...common, program, files, ...(seed && { unpack: { '/': seed } }) });

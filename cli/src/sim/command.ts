@@ -93,6 +93,9 @@ export async function sim(
   if (failure !== undefined && options.processors !== undefined) {
     throw new ToolError(`${path} has its own number of processors; remove --processors`);
   }
+  if (failure !== undefined && options.restartOn !== undefined) {
+    throw new ToolError(`${path} has its own rules for restarts; remove --restart-on`);
+  }
   if (options.trace && (seed ?? failure) === undefined) {
     throw new ToolError('--trace shows one run; add --seed');
   }
@@ -101,6 +104,7 @@ export async function sim(
     ...(faults && { faults }),
     ...(options.processors && { processors: options.processors }),
     ...(timeLimit && { timeLimitMs: timeLimit }),
+    ...(options.restartOn && { restartOn: options.restartOn }),
     ...(watchdog && { watchdogMs: watchdog }),
     ...(options.failOn?.includes('child-crash') && { failOnChildCrash: true }),
   };
@@ -412,6 +416,7 @@ class SimCommand {
       ...(watchdog ? ['--watchdog', String(watchdog / 1000)] : []),
       ...(this.#simulation.failOnChildCrash ? ['--fail-on', 'child-crash'] : []),
       ...(processors ? ['--processors', String(processors)] : []),
+      ...(this.#options.restartOn ? ['--restart-on', this.#options.restartOn.join()] : []),
       ...env.flatMap((pair) => ['--env', pair.join('=')]),
       ...file.flatMap(({ guest, host }) => ['--file', `${guest}=${host}`]),
       ...dir.flatMap(({ guest, host }) => ['--dir', `${guest}=${host}`]),

@@ -65,6 +65,14 @@ function parseFamilies(value: string, earlier: readonly FaultFamily[] = []): Fau
   );
 }
 
+function parseStatuses(value: string, earlier: readonly number[] = []): number[] {
+  const given = value.split(',').map((word) => (/^\s*\d+\s*$/.test(word) ? Number(word) : NaN));
+  if (given.every((status) => status <= 255)) return [...earlier, ...given];
+  throw new ToolError(
+    `--restart-on ${value}: expected exit statuses from 0 to 255, such as 3 or 3,75`,
+  );
+}
+
 function parseConditions(value: string, earlier: readonly FailCondition[] = []): FailCondition[] {
   const given = value.split(',').map((word) => {
     const condition = failConditions.find((each) => each === word.trim());
@@ -219,6 +227,12 @@ export function simCommand(ended: Ended): Command {
         'fail a run that computes for this much real CPU time without yielding (default: 10)',
         parseSeconds,
       ),
+    )
+    .addOption(
+      new Option(
+        '--restart-on <status>',
+        `apply a node's "restart" after these exit statuses, separated by commas`,
+      ).argParser(parseStatuses),
     )
     .option('--save <file>', 'save a failure here (default: NAME.seed-SEED.json)')
     .option('--no-save', 'do not save a failure')

@@ -44,9 +44,10 @@ function formatJson({ name, result, durationMs, failure, failureFile }: Conclusi
   const document = {
     ...{ format: 'backtab-report', version: JSON_VERSION, name, passed: !finding && !failure },
     ...{ durationMs: Math.round(durationMs), runs, timeMs, faultCounts, failedSeeds },
-    ...{ uncovered, childCrashes, untested },
+    ...{ uncovered, childCrashes, untested, restarts: result.restarts },
     failure: finding && {
       ...{ seed: finding.shrunk.seed, ...finding.shrunk.failure, faults: finding.shrunk.faults },
+      ...{ scriptedFaults: finding.shrunk.scriptedFaults, restarts: finding.shrunk.restarts },
       ...{ isReplayable: finding.isReplayable, file: failureFile, report: formatReport(finding) },
     },
   };

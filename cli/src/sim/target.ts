@@ -24,6 +24,7 @@ export interface ProgramOptions {
   file: PathPair[];
   dir: PathPair[];
   archive: MountOption[];
+  restartOn?: readonly number[];
 }
 
 /** What to simulate. */
@@ -77,7 +78,7 @@ export async function readTarget(
 function ofProgram(
   path: string,
   args: readonly string[],
-  { env, file, dir, archive }: ProgramOptions,
+  { env, file, dir, archive, restartOn }: ProgramOptions,
 ): SimulationOptions {
   // The path as it was written would make the hash depend on the working directory.
   const argv0 = basename(path);
@@ -85,6 +86,7 @@ function ofProgram(
   const node = {
     ...{ name: isName(name) ? name : 'program', argv0, args, mounts: archive },
     program: prepareProgram(path),
+    ...(restartOn && { restart: 'on-failure' as const }),
     env: Object.fromEntries(env),
     files: Object.fromEntries(readGuestFiles(file, dir)),
   };

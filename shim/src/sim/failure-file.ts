@@ -22,6 +22,7 @@ import {
   type SimNodeOptions,
   type SimulationOptions,
 } from './options.ts';
+import { readRestart, readRestartOn } from './restarts.ts';
 import { failureKinds, type FailedRun, type Failure, type FaultPlace } from './result.ts';
 import { CURRENT_RULES } from './rules.ts';
 import type { Setup } from './setup.ts';
@@ -67,6 +68,7 @@ const readNode = object({
   waitFor: list(string),
   after: optional(list(string)),
   readyOutput: optional(string),
+  restart: readRestart,
   disk: optional(string),
   unpack: optional(dictionary(digest), {}),
   files: dictionary(digest),
@@ -85,6 +87,7 @@ const readDocument = object({
   failure: object({ kind: oneOf(...failureKinds), node: optional(string), message: string }),
   families: readFamilies,
   timeLimitMs: optional(duration),
+  restartOn: readRestartOn,
   faults: list(
     object({
       ...{ node: string, kind: string, event: string, index: integer },
@@ -163,12 +166,14 @@ export async function writeFailureFile(
       waitFor: each.waitFor.map(({ host, port }) => `${host}:${port}`),
       ...(each.after.length > 0 && { after: each.after }),
       readyOutput: each.readyOutput,
+      ...(each.restart !== 'no' && { restart: each.restart }),
       ...(isShared(description.disk) && { disk: description.disk }),
     });
   }
   const document = {
     ...{ format: FORMAT, version: setup.rules, backtab: version, seed, hash },
     failure: { kind, node, message },
+    restartOn: setup.restartOn,
     ...{ families: setup.families, timeLimitMs: setup.timeLimitMs },
     ...{ failOnChildCrash: setup.failOnChildCrash, expectation: setup.expectation },
     faults: faults.map((fault) => ({ ...fault, detail: undefined })),
@@ -234,6 +239,7 @@ export function readFailureFile(text: string): FailureFile {
     return {
       nodes,
       faults: families,
+      restartOn: document.restartOn,
       failOnChildCrash,
       expectation,
       network,

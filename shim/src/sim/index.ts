@@ -15,7 +15,9 @@ export type {
   Failure,
   Fault,
   FaultPlace,
+  Restart,
   RunResult,
+  ScriptedFault,
   SimEvent,
   ThreadStack,
 } from './result.ts';
@@ -41,4 +43,4 @@ export { readFailureFile, type FailureFile } from './failure-file.ts';
 export { formatRemarks, formatReport, formatSummary } from './report.ts';
 export { formatJUnit, type JUnitOptions } from './junit.ts';
 export type { CodeCoverage } from './profiles.ts';
-export type { RepeatedCrash } from './remarks.ts';
+export type { RepeatedCrash, RepeatedRestart } from './remarks.ts';

@@ -15,7 +15,7 @@ import { createSimDisk, openTemporaryDisk, type DiskImage } from './disk/index.t
 import { OnDemand } from './disk/on-demand.ts';
 import { formatDuration } from './duration.ts';
 import { SimulationError } from './error.ts';
-import { causeOfDeath, isUncaught } from './evidence/cause.ts';
+import { causeOfDeath, crashSignals, isUncaught } from './evidence/cause.ts';
 import { Evidence, type EndedStack } from './evidence/index.ts';
 import { Transcript } from './evidence/transcript.ts';
 import { whyUnmet } from './expectation.ts';
@@ -23,6 +23,7 @@ import { CHANGE_OF_PEER } from './fault-storm.ts';
 import { Machine } from './machine.ts';
 import type { FaultPoint, Life, SimDisk } from './model.ts';
 import type { Random } from './random.ts';
+import { Restarter } from './restarts.ts';
 import type { Failure, ThreadStack } from './result.ts';
 import type { Run } from './run.ts';
 import { listenToSanitizers } from './sanitizers.ts';
@@ -71,6 +72,7 @@ export class ProgramNode extends Machine {
   readonly #announcement = Promise.withResolvers<undefined>();
   readonly #setup: NodeSetup;
   readonly #lifecycle: Lifecycle;
+  readonly #restarter: Restarter;
   readonly #disks = new Map<string, SimDisk>();
   readonly #crashPoints = new Map<string, readonly [FaultPoint, FaultPoint]>();
   readonly #transcript: Transcript | undefined;
@@ -86,6 +88,7 @@ export class ProgramNode extends Machine {
   constructor(run: Run, setup: NodeSetup) {
     super(run, setup.name, setup.number, setup.isWorkload);
     this.#setup = setup;
+    this.#restarter = new Restarter(this, setup.restart);
     const { expectation, fileSource } = run.setup;
     if (run.isObserved || expectation) this.#transcript = new Transcript();
     this.#onDemand = fileSource && new OnDemand(fileSource);
@@ -249,6 +252,7 @@ export class ProgramNode extends Machine {
     }
     if (wasUp) this.record('exit', kind === 'kill' ? 'killed' : 'power loss');
     if (wasUp) this.#noteEnd(current.life);
+    if (wasUp) this.#restarter.ended();
     current?.end.abort(endOfLife);
     current?.running?.kill();
     return this.#hold();
@@ -342,6 +346,7 @@ export class ProgramNode extends Machine {
   #start(): void {
     if (this.run.isOver) return;
     this.#lifecycle.began();
+    this.#restarter.began();
     if (this.#hasLostPower) this.reboot();
     this.#hasLostPower = false;
     this.run.lines.restart(this.name);
@@ -469,6 +474,16 @@ export class ProgramNode extends Machine {
     const isJudged = expectation !== undefined && status !== undefined && signal === undefined;
     const unmet = isJudged ? whyUnmet(expectation, status, this.transcript) : undefined;
     const causeInGo = status ? current.evidence.go?.lastWords.causeOf(status) : undefined;
+    // Go's runtime exits where other programs trap or abort.
+    const isOrderly =
+      status !== undefined && (crashSignals[signal ?? 0] ?? causeInGo) === undefined;
+    this.#restarter.ended();
+    const pauseMs = isOrderly ? this.#restarter.pauseAfter(status) : undefined;
+    if (pauseMs !== undefined) {
+      this.#noteEnd(current.life);
+      this.run.clock.after(pauseMs, this.#hold());
+      return;
+    }
     if (unmet !== undefined) {
       this.run.failWith('status', this, unmet, causeInGo);
       return;
@@ -497,6 +512,7 @@ export class ProgramNode extends Machine {
         this,
         `exited with status ${status}${suffix}`,
         causeInGo ?? cause,
+        isOrderly ? this.#restarter.hintAfter(status) : undefined,
       );
     } else if (message.startsWith('deadlock')) {
       this.run.failWith('deadlock', this, message.trimEnd());

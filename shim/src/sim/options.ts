@@ -6,6 +6,7 @@ import type { FileSource } from './disk/on-demand.ts';
 import { SimulationError } from './error.ts';
 import type { Expectation } from './expectation.ts';
 import { faultFamilies, type FaultFamily } from './fault-families.ts';
+import { readRestart } from './restarts.ts';
 import type { Rules } from './rules.ts';
 import type { World } from './workload.ts';
 
@@ -56,6 +57,8 @@ export interface SimNodeOptions extends Partial<SpawnFields> {
   readonly after?: readonly string[];
   /** A text that it prints when it is ready. Nodes that wait for one of its ports also wait for that. */
   readonly readyOutput?: string;
+  /** When it is restarted, as in a cluster file. This applies only to the statuses in `restartOn`. */
+  readonly restart?: 'no' | 'on-failure' | 'always' | undefined;
   /** The address that a server package's `simNode` adds for its caller. It has no effect on a run. */
   readonly server?: { readonly url: string; readonly port: number };
 }
@@ -85,6 +88,8 @@ export interface SimulationOptions {
   readonly network?: string;
   /** Whether a run fails when a child process crashes. By default, its result only lists that. */
   readonly failOnChildCrash?: boolean | undefined;
+  /** The exit statuses after which a node's `restart` applies. Traps, aborts and memory errors always fail. */
+  readonly restartOn?: readonly number[] | undefined;
   /** What replaces the rule that a program must exit with status 0. @internal */
   readonly expectation?: Expectation | undefined;
   /** Where disks take the files that they lack from. @internal */
@@ -129,6 +134,7 @@ const ownOptions = [
   'waitFor',
   'after',
   'readyOutput',
+  'restart',
   'server',
 ];
 
@@ -155,6 +161,7 @@ export function describeNode(node: SimNodeOptions, index: number): NodeDescripti
   if (!(ArrayBuffer.isView(raw) || typeof raw === 'string' || raw instanceof URL)) {
     throw program.wrong('a Uint8Array, a URL or a path');
   }
+  readRestart(value.below('restart', node.restart));
   const fields = nodeFieldsOf(node);
   for (const [key, member] of given) {
     if (!(key in fields) && !ownOptions.includes(key)) throw member.error('unknown option');

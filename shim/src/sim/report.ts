@@ -1,6 +1,7 @@
 /** The text that tells a person about a failure. */
 import { formatDuration } from './duration.ts';
 import { excerpt } from './excerpt.ts';
+import { incidentSections, restartRemarks } from './incidents.ts';
 import type { FailedRun, Failure, Fault, RunResult } from './result.ts';
 import type { Finding, SearchResult } from './search.ts';
 import { SOURCE_LINE } from './stacks.ts';
@@ -37,6 +38,7 @@ export function formatReport({ original, shrunk, isReplayable }: Finding): strin
   const sections = [
     formatHeadline(shrunk),
     [heading, ...faultLines(faults)].join('\n'),
+    ...incidentSections(shrunk),
     ...exceptionSections(failure),
     ...stackSections(failure),
     ...outputSections(failure),
@@ -59,7 +61,13 @@ export function formatHeadline({ seed, timeMs, failure }: FailedRun): string {
 }
 
 /** The lines that qualify a search's verdict: crashed children, unreached assertions and what was not tested. */
-export function formatRemarks({ runs, childCrashes, uncovered, untested }: SearchResult): string[] {
+export function formatRemarks({
+  runs,
+  childCrashes,
+  uncovered,
+  untested,
+  restarts,
+}: SearchResult): string[] {
   const list = (heading: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [heading, ...items.map((item) => `    ${item}`)];
   const crashes = childCrashes.map(
@@ -69,6 +77,7 @@ export function formatRemarks({ runs, childCrashes, uncovered, untested }: Searc
   if (crashes.length > MOST_CRASHES) crashes.splice(MOST_CRASHES, Infinity, '…');
   const where = runs === 1 ? 'this run' : `any of ${runs} seeds`;
   return [
+    ...list('These nodes were restarted:', restartRemarks(restarts)),
     ...list('These child processes crashed:', crashes),
     ...list(`These assertions never held in ${where}:`, uncovered),
     ...list('Not tested:', untested),

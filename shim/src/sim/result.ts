@@ -23,6 +23,18 @@ export interface Fault extends FaultPlace {
   readonly detail?: string;
 }
 
+/** A fault that a workload has injected, or the end of one. */
+export interface ScriptedFault extends Omit<Fault, 'event' | 'index'> {
+  /** `kill`, `power`, `partition`, `delay`, `reset`, `clock-jump`, or `end` for the end of a fault. */
+  readonly kind: string;
+}
+
+/** An exit after which a node was restarted, because `restartOn` names its status. */
+export interface Restart extends Pick<Fault, 'node' | 'timeMs' | 'text'> {
+  /** The exit status. */
+  readonly status: number;
+}
+
 /** The ways in which a run can fail. */
 export const failureKinds = [
   'status',
@@ -53,6 +65,8 @@ export interface Failure {
   readonly message: string;
   /** Why the program has aborted or died of a signal, such as `failed an assertion: …`. */
   readonly cause?: string;
+  /** What to do if this is the program's intended behavior. */
+  readonly hint?: string;
   /** The threads of the node that failed, or of all nodes. */
   readonly stacks: readonly ThreadStack[];
   /** The last output of the same nodes, by name. */
@@ -90,6 +104,10 @@ export interface RunResult {
   readonly steps: number;
   /** The faults that were injected, in order. */
   readonly faults: readonly Fault[];
+  /** The faults that workloads have injected, in order, if any. Shrinking leaves them in. */
+  readonly scriptedFaults?: readonly ScriptedFault[];
+  /** The restarts that `restartOn` has allowed, in order, if any. */
+  readonly restarts?: readonly Restart[];
   /** Absent if the run passed. */
   readonly failure?: Failure;
   /** For the message of each `sometimes` or `reachable` assertion, whether it held in this run. */

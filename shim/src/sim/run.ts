@@ -16,7 +16,16 @@ import { SimNetwork } from './network/network.ts';
 import { ProgramNode } from './node.ts';
 import { OutputLines } from './output-lines.ts';
 import { Random } from './random.ts';
-import type { ChildCrash, Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
+import type {
+  ChildCrash,
+  Failure,
+  Fault,
+  FaultPlace,
+  Restart,
+  RunResult,
+  ScriptedFault,
+  SimEvent,
+} from './result.ts';
 import type { ReadFiles, RunOptions } from './run-options.ts';
 import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
 import { splitTrap } from './stacks.ts';
@@ -38,7 +47,7 @@ const STACK_FRAMES = 100;
 /** The model of `threads` gives its faults their own positions. */
 const familiesWithStacks: readonly FaultFamily[] = ['kill', 'power', 'disk'];
 
-type Verdict = Pick<Failure, 'kind' | 'message' | 'cause'> & { readonly node?: SimNode };
+type Verdict = Pick<Failure, 'kind' | 'message' | 'cause' | 'hint'> & { readonly node?: SimNode };
 
 /** What a run takes from its simulation. */
 export interface RunContext {
@@ -72,6 +81,8 @@ export class Run implements SimRun, ScheduleOwner {
   readonly lines = new OutputLines();
   readonly nodes: readonly ProgramNode[];
   readonly models: readonly Model[];
+  readonly scriptedFaults: ScriptedFault[] = [];
+  readonly restarts: Restart[] = [];
   isHealed = false;
   /** Whether the result is decided. Nothing is recorded any more. */
   isOver = false;
@@ -277,11 +288,18 @@ export class Run implements SimRun, ScheduleOwner {
     node: SimNode | undefined,
     message: string,
     cause?: string,
+    hint?: string,
   ): void {
     if (this.isOver) return;
     // The message of a trap depends on the engine.
     this.#hash.text(kind);
-    this.#failure = { kind, message, ...(cause && { cause }), ...(node && { node }) };
+    this.#failure = {
+      kind,
+      message,
+      ...(cause && { cause }),
+      ...(hint && { hint }),
+      ...(node && { node }),
+    };
     this.isOver = true;
     for (const model of this.models) model.fail?.();
   }
@@ -428,6 +446,8 @@ export class Run implements SimRun, ScheduleOwner {
       timeMs: this.loop.now,
       steps: this.loop.steps,
       faults: this.#faults,
+      ...(this.scriptedFaults.length > 0 && { scriptedFaults: this.scriptedFaults }),
+      ...(this.restarts.length > 0 && { restarts: this.restarts }),
       coverage: [...this.#coverage],
       ...(profiles.length > 0 && { profiles }),
       childCrashes: this.#childCrashes,

@@ -1,7 +1,7 @@
 /** The search for a failing seed. It runs seeds wherever it is told to. */
 import { realHost } from './engine.ts';
 import type { CodeCoverage } from './profiles.ts';
-import { Remarks, type RepeatedCrash } from './remarks.ts';
+import { Remarks, type RepeatedCrash, type RepeatedRestart } from './remarks.ts';
 import { hasFailed, type FailedRun, type FaultPlace, type RunResult } from './result.ts';
 import { shrink } from './shrink.ts';
 
@@ -72,6 +72,8 @@ export interface SearchResult {
   readonly uncovered: readonly string[];
   /** The ways in which child processes have crashed. */
   readonly childCrashes: readonly RepeatedCrash[];
+  /** The restarts that `restartOn` has allowed, if any. */
+  readonly restarts?: readonly RepeatedRestart[];
   /** What no run could test, in words, such as a family of faults that never applied. */
   readonly untested: readonly string[];
   /** The sum over all seeds. Absent unless a program counts its coverage. */

@@ -22,6 +22,7 @@ import {
   type SimNodeOptions,
   type SimulationOptions,
 } from './options.ts';
+import { readRestartOn } from './restarts.ts';
 import { CURRENT_RULES, type Rules } from './rules.ts';
 import { Symbols } from './stacks.ts';
 
@@ -54,6 +55,7 @@ export interface NodeSetup {
   readonly waitFor: readonly { readonly host: string; readonly port: number }[];
   readonly after: readonly string[];
   readonly readyOutput: string | undefined;
+  readonly restart: SimNodeOptions['restart'];
   readonly binary: Bytes;
   readonly program: Program;
   readonly symbols: Symbols;
@@ -74,6 +76,7 @@ export interface Setup extends Pick<
   readonly families: readonly FaultFamily[];
   readonly timeLimitMs: number | undefined;
   readonly watchdogMs: number;
+  readonly restartOn: readonly number[] | undefined;
   readonly nodes: readonly NodeSetup[];
   readonly workload: SimulationOptions['workload'];
   readonly compiler: Compiler;
@@ -95,6 +98,7 @@ export async function createSetup({
     'timeLimitMs',
     'watchdogMs',
     'network',
+    'restartOn',
     'failOnChildCrash',
     'processors',
   ];
@@ -102,6 +106,7 @@ export async function createSetup({
     if (!known.includes(key)) throw value.error(`unknown option (known: ${known.join(', ')})`);
   }
   checkName('network', network);
+  const restartOn = readRestartOn(new JsonValue(options.restartOn, ['restartOn']));
   const failOnChildCrash = optional(boolean)(
     new JsonValue(options.failOnChildCrash, ['failOnChildCrash']),
   );
@@ -158,6 +163,7 @@ export async function createSetup({
     families,
     timeLimitMs,
     watchdogMs,
+    restartOn,
     workload,
     nodes: setups,
     ...{ failOnChildCrash, expectation, fileSource },
@@ -224,6 +230,7 @@ class Loader {
       waitFor: (node.waitFor ?? []).map(parseEndpoint),
       after: node.after ?? [],
       readyOutput: node.readyOutput,
+      restart: node.restart,
       symbols: new Symbols(program),
     };
   }

@@ -4,6 +4,12 @@
  */
 import type { Cancel, Clock } from '../host/clock.ts';
 
+/** The pauses before the restarts of a node that keeps failing, in milliseconds. Then it stays down. */
+export const restartDelaysMs = [500, 1000, 2000, 4000, 8000];
+
+/** A run of this length makes the next failure a first one, in milliseconds. */
+export const HEALTHY_MS = 10_000;
+
 /** Ends a hold. Later calls do nothing. */
 export type Release = () => void;
 

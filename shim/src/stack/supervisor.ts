@@ -5,7 +5,7 @@ import { RealHost } from '../host/real-host.ts';
 import type { ExitStatus, SignalName } from '../index.ts';
 import { codeOf } from '../thrown.ts';
 import type { Endpoint } from './forms.ts';
-import { Lifecycle, type Release } from './lifecycle.ts';
+import { HEALTHY_MS, Lifecycle, restartDelaysMs, type Release } from './lifecycle.ts';
 import { dependenciesOf, nodeAt, prerequisitesOf, type Ordered } from './order.ts';
 import { failureOf } from './server-node.ts';
 import { expander, type Expand, type ServerAddress } from './variables.ts';
@@ -54,12 +54,6 @@ export interface Driver<Node> {
   /** @param exit - How a run has ended, if that has caused the change. */
   onchange(node: Node, state: NodeState, exit: NodeExit | undefined): void;
 }
-
-/** The pauses before the restarts of a node that keeps failing, in milliseconds. Then it stays down. */
-const restartDelaysMs = [500, 1000, 2000, 4000, 8000];
-
-/** A run of this length makes the next failure a first one, in milliseconds. */
-const HEALTHY_MS = 10_000;
 
 /** How long a node may take to shut down for a restart, in milliseconds. */
 export const RESTART_GRACE_MS = 3000;
