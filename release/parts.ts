@@ -106,6 +106,7 @@ const pageSettings: Record<string, Partial<NodePart>> = {
   'docs/guide/rust.md': { ...withCompilers('rust'), needs },
   'docs/guide/go.md': { ...withCompilers('go'), needs },
   'docs/guide/gallery.md': { releaseOnly, needs, ports: galleryPorts, package: 'gallery' },
+  'docs/guide/confirm-on-linux.md': { setup: ['strace'] },
   'docs/guide/porting.md': { ports: ['zlib'] },
   'docs/internals/contributing.md': { needs: ['typescript', 'native'], ofCheckout: true },
   'ports/sqlite/README.md': { needs, ports: ['sqlite'] },

@@ -119,9 +119,9 @@ export const tiers: Record<string, Part[]> = {
     node('examples', 'examples/stack/*', { ports: variants(1, ['redis', 'nginx']), seconds: 40 }),
     ...withLong(
       node('sim', 'tests/sim/*', { seconds: 10 }),
-      'tests/sim/{failures,model,protocols,raftd,rust}',
+      'tests/sim/{failures,model,native,protocols,raftd,rust}',
       {
-        setup: ['rust'],
+        setup: ['rust', 'strace'],
       },
     ),
     ...withLong(

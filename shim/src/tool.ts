@@ -75,6 +75,8 @@ export { formatDuration } from './sim/duration.ts';
 export { isSkipped, type Expectation } from './sim/expectation.ts';
 export { isFailureFile } from './sim/failure-file.ts';
 export type { Life, Model } from './sim/model.ts';
+export { replayCrashes, type DiskStates, type RecordedCrash } from './sim/native/crashes.ts';
+export type { Landmark } from './sim/native/landmarks.ts';
 export { defaultFaults, MOST_PROCESSORS } from './sim/options.ts';
 export { Remarks } from './sim/remarks.ts';
 export { counted } from './sim/report.ts';

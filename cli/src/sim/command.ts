@@ -74,6 +74,7 @@ export interface SimOptions extends DebugOptions, ProgramOptions {
   junit?: string;
   json?: string;
   out: PathPair[];
+  crashes?: string;
   test?: boolean;
 }
 
@@ -339,6 +340,8 @@ class SimCommand {
         ).files,
       );
     }
+    const { crashes } = this.#options;
+    if (run && crashes) await this.#print(await this.#pool.writeCrashes(run, crashes));
     return hasPassed ? 0 : 1;
   }
 

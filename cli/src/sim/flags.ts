@@ -3,6 +3,7 @@ import { Option, type Command } from 'commander';
 import { faultFamilies, type FaultFamily } from '../../../shim/src/sim/index.ts';
 import { MOST_PROCESSORS } from '../../../shim/src/tool.ts';
 import { failConditions, sim, type FailCondition, type SimOptions } from './command.ts';
+import { parseCrashDirectory } from './crash-files.ts';
 import { ToolError } from '../../../builder/errors.ts';
 import {
   parseArchive,
@@ -203,6 +204,13 @@ export function simCommand(ended: Ended): Command {
     )
     .addOption(
       new Option('--debug-wait', 'wait for an LLDB that you start').implies({ debug: true }),
+    )
+    .addOption(
+      parsed(
+        '--crashes <directory>',
+        'write the files that each kill and power loss has left, and scripts that repeat the kills on Linux',
+        parseCrashDirectory,
+      ).conflicts(['debug', 'test']),
     )
     .optionsGroup('Advanced options:')
     .option('--keep-going', 'run all seeds, also after one has failed')

@@ -23,6 +23,7 @@ export type ToWorker =
       /** The files and directories to read at its end. */
       readonly paths: readonly string[];
     }
+  | { readonly type: 'write-crashes'; readonly run: RunResult; readonly directory: string }
   | { readonly type: 'find-files'; readonly request: RunRequest }
   | { readonly type: 'save'; readonly run: FailedRun };
 
@@ -32,5 +33,6 @@ export type FromWorker =
   | { readonly type: 'event'; readonly event: SimEvent }
   | ({ readonly type: 'result' } & Inspection)
   | { readonly type: 'found'; readonly files: ReadonlyMap<string, Uint8Array> }
+  | { readonly type: 'written'; readonly lines: readonly string[] }
   | { readonly type: 'saved'; readonly text: string }
   | { readonly type: 'error'; readonly message: string; readonly isExpected: boolean };

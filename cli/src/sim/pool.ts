@@ -75,6 +75,13 @@ export class Pool {
     return answer.text;
   }
 
+  /** Writes the folders of `--crashes`, and returns the lines that describe them. */
+  async writeCrashes(run: RunResult, directory: string): Promise<readonly string[]> {
+    const answer = await this.#ask({ type: 'write-crashes', run, directory });
+    if (answer.type !== 'written') throw new Error(`a worker answered with ${answer.type}`);
+    return answer.lines;
+  }
+
   /** Ends all threads. */
   close(): void {
     for (const worker of this.#workers) void worker.terminate();

@@ -8,6 +8,8 @@ import {
   type SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import type { RunRequest } from '../../../shim/src/tool.ts';
+import { ToolError } from '../../../builder/errors.ts';
+import { writeCrashes } from './crash-files.ts';
 import { shownEvents } from './live-output.ts';
 import type { FromWorker, ToWorker } from './messages.ts';
 import { HostFiles } from './suite/host-files.ts';
@@ -30,6 +32,8 @@ async function answer(message: ToWorker): Promise<FromWorker> {
   const sim = await ready;
   if (message.type === 'prepare') return { type: 'prepared' };
   if (message.type === 'save') return { type: 'saved', text: await sim.failureFile(message.run) };
+  if (message.type === 'write-crashes')
+    return { type: 'written', lines: await writeCrashes(sim, message.run, message.directory) };
   if (message.type === 'find-files') return await findFiles(message.request);
   const { request, isShown, trace, paths } = message;
   let status: number | undefined;
@@ -55,7 +59,7 @@ async function answer(message: ToWorker): Promise<FromWorker> {
 
 parentPort?.on('message', (message: ToWorker) => {
   answer(message).then(post, (error: unknown) => {
-    const isExpected = error instanceof SimulationError;
+    const isExpected = error instanceof SimulationError || error instanceof ToolError;
     const text = error instanceof Error ? (isExpected ? error.message : error.stack) : undefined;
     post({ type: 'error', message: text ?? String(error), isExpected });
   });

@@ -99,6 +99,8 @@ export interface Life {
   readonly diskErrors: DiskErrors;
   /** Present in a run that finds out which files a test needs. */
   readonly onDemand?: OnDemand | undefined;
+  /** Told of each change and each `fsync` of its disks. {@link Model.start} may set it. */
+  ondiskcall?: (call: string, paths?: readonly string[], bytes?: number) => void;
 }
 
 /** One run of one seed. */
@@ -143,6 +145,8 @@ export interface Model {
   instantiated?(life: Life, exports: WebAssembly.Exports): void;
   /** Called when an exit or a signal ends a thread of a program with processes. */
   unwound?(life: Life): void;
+  /** Called when the disks have taken a crash, also one of a node that is down. */
+  crashed?(node: SimNode, kind: 'kill' | 'power'): void;
   /** Called at the moment of a crash, and of an exit that is no failure. */
   end?(life: Life): void;
   /** Called at the moment of a failure, on the stack that has caused it if that still exists. */

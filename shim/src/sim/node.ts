@@ -251,6 +251,7 @@ export class ProgramNode extends Machine {
       void current?.stack?.close('exit');
     }
     if (wasUp) this.record('exit', kind === 'kill' ? 'killed' : 'power loss');
+    for (const model of this.run.models) model.crashed?.(this, kind);
     if (wasUp) this.#noteEnd(current.life);
     if (wasUp) this.#restarter.ended();
     current?.end.abort(endOfLife);

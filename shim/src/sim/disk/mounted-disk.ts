@@ -65,6 +65,7 @@ export class MountedDisk extends Disk {
       node.data.write(offset, part);
       this.#dataChanged(file, node);
       life.node.record('write', `${path}: ${part.length} bytes at ${offset}`, part);
+      life.ondiskcall?.(pending ? 'store' : 'write', [path], part.length);
     };
     if (pending === undefined) {
       // Linux looks for a fatal signal before each page.
@@ -97,6 +98,7 @@ export class MountedDisk extends Disk {
     node.data.resize(size);
     this.#dataChanged(file, node);
     life.node.record('write', `${fileSystem.pathOf(node)}: size ${size}`);
+    life.ondiskcall?.('truncate', [fileSystem.pathOf(node)]);
     life.crashPoint('truncation');
   }
 
@@ -227,6 +229,7 @@ export class MountedDisk extends Disk {
       if (before?.inode.freed === true) fileSystem.changed.delete(before);
     }
     life.node.record('write', text);
+    life.ondiskcall?.(call, paths);
     life.crashPoint(call);
   }
 

@@ -40,7 +40,10 @@ export class OpenFile implements Syncable {
   }
 
   sync(): Promise<void> {
-    return this.#sync(takeSyncRange(this.#parts.life.host));
+    const { life } = this.#parts;
+    const range = takeSyncRange(life.host);
+    if (range === undefined) life.ondiskcall?.('sync');
+    return this.#sync(range);
   }
 
   #sync(range: PageRange | undefined): Promise<void> {

@@ -19,6 +19,12 @@ export const findABug: Steps = {
     './backtab sim overdraft.json': fails(RegExp(`\\] writev\\(1,[^]*${overdraft.source}`)),
     'git apply': prints(/^(?![^]*never held)[^]*^300 seeds passed/m),
   },
+  'docs/guide/confirm-on-linux.md': {
+    'cc count.c': fails(/^crashes\/1: count was killed .* of count/m),
+    'cp -a crashes/1/after': fails(/^the count is damaged$/m),
+    'cp -a crashes/1/before': fails(/killed after open.*O_TRUNC[^]*^the count is damaged$/m),
+    'strace -f': prints(/ENOSPC .*INJECTED/),
+  },
   'docs/guide/debugging.md': {
     './backtab cc -g': fails(/wanted=3\) at stock\.c:7[^]*count = -1/),
     './backtab cc -O2': prints(/^ordinary\/.*\.cpuprofile\nsimulated\/.*\.cpuprofile$/m),

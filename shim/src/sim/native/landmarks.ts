@@ -1,0 +1,43 @@
+/**
+ * Describes a moment of a program's life so that it can be found in a native run. Another C library and
+ * other threads change the number of most calls, but not the bytes that a file gets, or its renames. So the
+ * description begins at the last such call, and then lists what has followed.
+ */
+
+/** Something that a program has done. */
+export interface Landmark {
+  /** A disk's call, such as `write`, `create` or `sync`; or `store` to a mapping, `print` or `send`. */
+  readonly call: string;
+  /** The last part of the path, because a native run has its own directory. It may be empty. */
+  readonly name: string;
+  /** The bytes of writes, and otherwise the calls, since the landmark before. */
+  readonly count: number;
+}
+
+const countable = new Set(['write', 'rename', 'unlink']);
+const replies = new Set(['print', 'send']);
+
+/** The landmarks of one life. */
+export class Landmarks {
+  /** The way from the start to the present. */
+  way: Landmark[] = [];
+  readonly #totals = new Map<string, number>();
+
+  add(call: string, paths: readonly string[] = [], count = 1): void {
+    const names = paths.map((path) => path.slice(path.lastIndexOf('/') + 1));
+    if (countable.has(call)) {
+      for (const name of new Set(names)) {
+        const total = (this.#totals.get(`${call} ${name}`) ?? 0) + count;
+        this.#totals.set(`${call} ${name}`, total);
+        this.way = [{ call, name, count: total }];
+      }
+      return;
+    }
+    const { way } = this;
+    // Replies vary most, and matter only after the last change: they may acknowledge it.
+    while (!replies.has(call) && replies.has(way.at(-1)?.call ?? '')) way.pop();
+    const [name, last] = [call === 'mkdir' ? '' : (names.at(-1) ?? ''), way.at(-1)];
+    if (last?.call === call && last.name === name) count += way.pop()?.count ?? 0;
+    way.push({ call, name, count });
+  }
+}

@@ -1,0 +1,46 @@
+// Changes files with each kind of call, from two threads and a child, and prints its progress.
+#include <fcntl.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+static void *append(void *text) {
+  FILE *file = fopen("d/it's a l\u00f6g", "a");
+  fputs(text, file);
+  fclose(file);
+  return NULL;
+}
+
+int main(void) {
+  if (mkdir("d", 0700) != 0) return 0;
+  append("main");
+  pthread_t thread;
+  pthread_create(&thread, NULL, append, "thread");
+  pthread_join(thread, NULL);
+  for (int round = 0; round < 2; round++) {
+    unlink("d/link");
+    const int file = open("d/new", O_WRONLY | O_CREAT | O_TRUNC, 0600);
+    pwrite(file, "data", 4, round);
+    ftruncate(file, 10);
+    posix_fallocate(file, 0, 20);
+    fdatasync(file);
+    rename("d/new", "d/file");
+    fsync(open("d", O_RDONLY));
+    fprintf(stderr, "round %d\n", round);
+    link("d/file", "d/link");
+  }
+  if (fork() == 0) {
+    append("child");
+    _exit(0);
+  }
+  wait(NULL);
+  for (int round = 0; round < 2; round++) {
+    write(open("d/new", O_WRONLY | O_CREAT | O_TRUNC | O_SYNC, 0600), "synced", 6);
+  }
+  symlink("file", "d/symlink");
+  mkdir("d/d", 0700);
+  rmdir("d/d");
+  append("end");
+}
