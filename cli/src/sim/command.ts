@@ -23,11 +23,13 @@ import {
   investigate,
   Remarks,
   search,
+  wrap,
 } from '../../../shim/src/tool.ts';
 import { version } from '../common/build-info.ts';
 import { Progress } from '../common/output/progress.ts';
 import { fileProblem, messageOf, ToolError } from '../../../builder/errors.ts';
 import type { PathPair } from '../common/flags/options.ts';
+import { commandLines } from './command-lines.ts';
 import { debug, type DebugOptions } from './debug/session.ts';
 import { LiveOutput } from './live-output.ts';
 import { Pool } from './pool.ts';
@@ -62,6 +64,8 @@ export interface SimOptions extends DebugOptions, ProgramOptions {
   seeds?: readonly [first: number, last: number];
   faults?: readonly FaultFamily[];
   keepGoing?: boolean;
+  fullReport?: boolean;
+  shrinkTime?: number;
   jobs?: number;
   processors?: number;
   timeLimit?: number;
@@ -219,9 +223,12 @@ class SimCommand {
   }
 
   async replaySeed(seed: number): Promise<number> {
-    const result = await this.#show(seed);
+    return await this.#shrinkAndReport(await this.#show(seed));
+  }
+
+  async #shrinkAndReport(result: RunResult, isOfFile = false): Promise<number> {
     const finding = await this.#investigate(result);
-    if (finding !== undefined) await this.#report(finding);
+    if (finding !== undefined) await this.#report(finding, isOfFile);
     return await this.#conclude(asSearch(result, finding), finding?.shrunk ?? result, [
       formatSummary(result),
     ]);
@@ -229,10 +236,12 @@ class SimCommand {
 
   async replayFile(file: FailureFile): Promise<number> {
     const result = await this.#show(file.seed, file.faults);
+    if (this.#options.shrinkTime !== undefined && result.hash === file.hash)
+      return await this.#shrinkAndReport(result, true);
     const finding = hasFailed(result)
       ? { original: result, shrunk: result, isReplayable: true }
       : undefined;
-    if (finding !== undefined) await printLines([...formatReport(finding).split('\n'), '']);
+    if (finding !== undefined) await printLines(this.#reportLines(finding));
     if (result.hash !== file.hash) {
       report(
         `the replay differs from the saved run, whose hash is ${file.hash}; it was saved by backtab ${file.backtab}, this is ${version}, and a seed belongs to one build`,
@@ -254,6 +263,7 @@ class SimCommand {
   async #search(threads: number, timeBudgetMs: number | undefined): Promise<SearchResult> {
     const result = await search((request) => this.#pool.run(request), threads, {
       ...{ seeds: this.#seeds(), keepGoing: this.#options.keepGoing, timeBudgetMs },
+      shrinkTimeMs: this.#options.shrinkTime,
       onprogress: this.#isQuiet ? undefined : (progress) => this.#showProgress(progress),
     });
     this.#progress.clear();
@@ -263,7 +273,11 @@ class SimCommand {
   async #investigate(result: RunResult): Promise<Finding | undefined> {
     if (!hasFailed(result)) return undefined;
     this.#progress.show('Replaying and shrinking');
-    const finding = await investigate((request) => this.#pool.run(request), result);
+    const finding = await investigate(
+      (request) => this.#pool.run(request),
+      result,
+      this.#options.shrinkTime,
+    );
     this.#progress.clear();
     return finding;
   }
@@ -321,7 +335,7 @@ class SimCommand {
       ...saveCoverage(result.codeCoverage),
     ];
     if (!hasPassed || this.#test?.isOutputRead !== true) {
-      await this.#print([...lines, ...summary, ...(failure ? [failure] : [])]);
+      await this.#print([...lines, ...summary.flatMap(wrap), ...(failure ? [failure] : [])]);
     }
     writeReports(this.#options, {
       ...{ name: this.#test?.name ?? this.#stem, fileName: basename(this.#stem) },
@@ -376,27 +390,33 @@ class SimCommand {
     else process.stderr.write(`${line}\n`);
   }
 
-  async #report(finding: Finding): Promise<void> {
+  #reportLines(finding: Finding): string[] {
+    return [...formatReport(finding, { full: this.#options.fullReport }).split('\n'), ''];
+  }
+
+  async #report(finding: Finding, isOfFile = false): Promise<void> {
     const { seed } = finding.original;
-    const saved = (this.#failureFile = await this.#save(finding));
+    const saved = (this.#failureFile = await this.#save(
+      finding,
+      isOfFile ? 'shrunk' : `seed-${seed}`,
+    ));
     await this.#print([
-      ...formatReport(finding).split('\n'),
-      '',
+      ...this.#reportLines(finding),
       // Only its runner can start a test in the same way.
-      ...(this.#test ? [] : ['Replay the seed:', `    ${this.#replayCommand(seed)}`]),
+      ...(this.#test || isOfFile ? [] : ['Replay the seed:', ...this.#replayCommand(seed)]),
       ...(saved === undefined
         ? []
         : [
             'Replay the shrunk run, from a file that has all it needs:',
-            `    backtab sim ${quoted(saved)}`,
+            ...commandLines(['backtab', 'sim', saved]),
           ]),
       '',
     ]);
   }
 
   /** Returns the path of the failure's file, if it was written. */
-  async #save({ shrunk }: Finding): Promise<string | undefined> {
-    const { save: path = `${this.#stem}.seed-${shrunk.seed}.json` } = this.#options;
+  async #save({ shrunk }: Finding, suffix: string): Promise<string | undefined> {
+    const { save: path = `${this.#stem}.${suffix}.json` } = this.#options;
     if (path === false) return undefined;
     const text = await this.#pool.save(shrunk);
     try {
@@ -410,7 +430,7 @@ class SimCommand {
     }
   }
 
-  #replayCommand(seed: number): string {
+  #replayCommand(seed: number): string[] {
     const { faults, timeLimit, watchdog, processors, env, file, dir, archive } = this.#options;
     const words = [
       ...['backtab', 'sim', this.#path, '--seed', String(seed)],
@@ -426,7 +446,7 @@ class SimCommand {
       ...archive.flatMap((mount) => ['--archive', `${mount.path}=${mount.archive}`]),
       ...(this.#args.length > 0 ? ['--', ...this.#args] : []),
     ];
-    return words.map(quoted).join(' ');
+    return commandLines(words);
   }
 }
 
@@ -440,9 +460,4 @@ function asSearch(run: RunResult, finding: Finding | undefined): SearchResult {
     faultCounts: Object.fromEntries(kinds.map(([kind, { length }]) => [kind, length])),
     uncovered: run.coverage.flatMap(([message, held]) => (held ? [] : message)),
   };
-}
-
-/** A word as a POSIX shell reads it. */
-function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

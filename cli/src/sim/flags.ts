@@ -213,6 +213,14 @@ export function simCommand(ended: Ended): Command {
       ).conflicts(['debug', 'test']),
     )
     .optionsGroup('Advanced options:')
+    .option('--full-report', 'show all faults, frames and threads, not only two screens')
+    .addOption(
+      parsed(
+        '--shrink-time <seconds>',
+        'shrink a failure for this much real time (default: 60), or a failure file further',
+        parseSeconds,
+      ),
+    )
     .option('--keep-going', 'run all seeds, also after one has failed')
     .addOption(parsed('--jobs <count>', 'use this many threads (default: all cores)', parseJobs))
     .addOption(

@@ -48,7 +48,11 @@ function formatJson({ name, result, durationMs, failure, failureFile }: Conclusi
     failure: finding && {
       ...{ seed: finding.shrunk.seed, ...finding.shrunk.failure, faults: finding.shrunk.faults },
       ...{ scriptedFaults: finding.shrunk.scriptedFaults, restarts: finding.shrunk.restarts },
-      ...{ isReplayable: finding.isReplayable, file: failureFile, report: formatReport(finding) },
+      ...{
+        isReplayable: finding.isReplayable,
+        file: failureFile,
+        report: formatReport(finding, { full: true }),
+      },
     },
   };
   return `${JSON.stringify(document, undefined, 2)}\n`;

@@ -39,7 +39,7 @@ export function formatJUnit(result: SearchResult, options: JUnitOptions): string
   const remarks = formatRemarks(result);
   const message = finding ? formatHeadline(finding.shrunk).split('\n')[0] : options.failure;
   const type = finding?.shrunk.failure.kind ?? 'search';
-  const detail = finding ? formatReport(finding) : remarks.join('\n');
+  const detail = finding ? formatReport(finding, { full: true }) : remarks.join('\n');
   const skipped = options.isSkipped && !message ? 1 : 0;
   const totals = attributes({
     name,

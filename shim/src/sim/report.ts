@@ -2,12 +2,11 @@
 import { formatDuration } from './duration.ts';
 import { excerpt } from './excerpt.ts';
 import { incidentSections, restartRemarks } from './incidents.ts';
+import { fit, wrap, type Section } from './layout.ts';
+import { isLibraryFrame } from './library-frames.ts';
 import type { FailedRun, Failure, Fault, RunResult } from './result.ts';
 import type { Finding, SearchResult } from './search.ts';
 import { SOURCE_LINE } from './stacks.ts';
-
-/** The most faults that a report lists. */
-const MOST_FAULTS = 40;
 
 /** The lines of output that a report shows, of the node that failed and of each other one. */
 const outputLines = { failed: 12, other: 4 };
@@ -27,8 +26,16 @@ export function formatSummary({ seed, failure, timeMs, steps, faults, hash }: Ru
   return `seed ${seed} ${verdict} after ${formatDuration(timeMs)} of virtual time, ${work}, hash ${hash}`;
 }
 
-/** Describes a failure: what happened, the faults that cause it, the stacks, and the last output. */
-export function formatReport({ original, shrunk, isReplayable }: Finding): string {
+/**
+ * Describes a failure: what happened, the faults that cause it, the stacks, and the last output.
+ *
+ * @param options - Without `full: true`, the report is abridged to two screens.
+ */
+export function formatReport(
+  finding: Finding,
+  options: { readonly full?: boolean | undefined } = {},
+): string {
+  const { original, shrunk } = finding;
   const { failure, faults } = shrunk;
   const total = original.faults.length;
   const heading =
@@ -36,21 +43,32 @@ export function formatReport({ original, shrunk, isReplayable }: Finding): strin
       ? 'It needs no fault.'
       : `Faults${faults.length < total ? ` (shrunk from ${total} to ${faults.length})` : ''}:`;
   const sections = [
-    formatHeadline(shrunk),
-    [heading, ...faultLines(faults)].join('\n'),
-    ...incidentSections(shrunk),
-    ...exceptionSections(failure),
+    { text: formatHeadline(shrunk), weight: 2, head: 0.5 },
+    { text: [heading, ...faultLines(faults)].join('\n'), weight: 3, head: 0 },
+    ...incidentSections(shrunk).map((text) => ({ text, weight: 3, head: 0 })),
+    ...exceptionSections(failure).map(essential),
     ...stackSections(failure),
     ...outputSections(failure),
+    ...shrinkingSections(finding).map(essential),
   ];
+  return options.full ? sections.map(({ text }) => text).join('\n\n') : fit(sections);
+}
+
+const essential = (text: string): Section => ({ text, weight: 1, head: 1 });
+
+function shrinkingSections({ isReplayable, isCutShort }: Finding): string[] {
   if (!isReplayable) {
-    sections.push(
+    return [
       'A replay of this seed ran differently, so the failure was not shrunk. Known causes are a recursion ' +
         "beyond the engine's stack, a lack of memory, and a workload that uses real timers, real " +
         'randomness or state from an earlier run.',
-    );
+    ];
   }
-  return sections.join('\n\n');
+  if (!isCutShort) return [];
+  return [
+    'Shrinking was cut short, so fewer faults may be enough.\n' +
+      'To continue, replay the failure file with --shrink-time 600, or search with a larger shrinkTimeMs.',
+  ];
 }
 
 /** What has failed, and when. */
@@ -69,7 +87,7 @@ export function formatRemarks({
   restarts,
 }: SearchResult): string[] {
   const list = (heading: string, items: readonly string[]): string[] =>
-    items.length === 0 ? [] : [heading, ...items.map((item) => `    ${item}`)];
+    items.length === 0 ? [] : [heading, ...items.flatMap((item) => wrap(`    ${item}`))];
   const crashes = childCrashes.map(
     ({ node, process, cause, seed, runs: count }) =>
       `${process} on ${node} ${cause} (seed ${seed}${count > 1 ? ` and ${count - 1} more` : ''})`,
@@ -95,38 +113,45 @@ function separatorOf({ kind }: Failure): string {
 }
 
 function faultLines(faults: readonly Fault[]): string[] {
-  const shown = faults.slice(-MOST_FAULTS);
-  const width = Math.max(...shown.map(({ node }) => node.length));
-  const lines = shown.flatMap(({ timeMs, node, text, event, index, detail }) => [
+  const width = faults.reduce((most, { node }) => Math.max(most, node.length), 0);
+  return faults.flatMap(({ timeMs, node, text, event, index, detail }) => [
     `  ${(timeMs / 1000).toFixed(6).padStart(11)} s  ${node.padEnd(width)}  ${text} (${event} #${index})`,
     ...(detail ? [detail] : []),
   ]);
-  const hidden = faults.length - shown.length;
-  return hidden > 0 ? [`  … ${counted(hidden, 'earlier fault')}`, ...lines] : lines;
 }
 
 /** Threads with the same stack share a section. */
-function stackSections({ stacks, exception }: Failure): string[] {
+function stackSections({ stacks, exception }: Failure): Section[] {
   const groups = Map.groupBy(stacks, ({ node, frames }) => `${node}\n${frames}`);
-  const sections = [...groups.values()].map((group) => {
+  let rank = 0;
+  const sections = [...groups.values()].map((group, index) => {
     const threads = group.map(({ thread }) => thread ?? 'the main thread').join(', ');
-    return `Stack of ${threads} on ${group[0]?.node}:\n${group[0]?.frames}`;
+    const { node, frames = '' } = group[0] ?? {};
+    const isIdle = index > 0 && frames.split('\n').every(isLibraryFrame);
+    const weight = isIdle ? 0.1 : 0.9 ** rank++;
+    return { text: `Stack of ${threads} on ${node}:\n${frames}`, weight, head: 1 };
   });
   const all = exception ? [exception, ...stacks] : stacks;
   const hasNoLines = all.length > 0 && !all.some(({ frames }) => SOURCE_LINE.test(frames));
-  return hasNoLines ? [...sections, 'For source lines, compile and link with -g.'] : sections;
+  return hasNoLines
+    ? [...sections, essential('For source lines, compile and link with -g.')]
+    : sections;
 }
 
-function outputSections({ output, unflushed = {}, node }: Failure): string[] {
+function outputSections({ output, unflushed = {}, node }: Failure): Section[] {
   const names = Object.keys({ ...output, ...unflushed });
   return names
     .sort((a, b) => Number(a === node) - Number(b === node))
-    .flatMap((name) => {
+    .flatMap((name, index) => {
       const most = name === node ? outputLines.failed : outputLines.other;
-      const section = (heading: string, texts: Failure['output']): string[] => {
+      const section = (heading: string, texts: Failure['output']): Section[] => {
         const text = new Map(Object.entries(texts)).get(name) ?? '';
         if (text.trim() === '') return [];
-        return [[heading, ...excerpt(text, most).map((line) => `    ${line}`)].join('\n')];
+        const lines = excerpt(text, most).map((line) => `    ${line}`);
+        // A longer excerpt begins with a failed expectation.
+        const head = lines.length > most ? 0.9 : 0;
+        const weight = name === node ? 3 : 0.7 * 0.9 ** index;
+        return [{ text: [heading, ...lines].join('\n'), weight, head }];
       };
       return [
         ...section(`Last output of ${name}:`, output),

@@ -25,6 +25,8 @@ export interface Finding {
   readonly shrunk: FailedRun;
   /** Whether a replay had the same hash. If not, nothing was shrunk. */
   readonly isReplayable: boolean;
+  /** Whether shrinking has run out of time. */
+  readonly isCutShort?: boolean;
 }
 
 /** How far a search has got. */
@@ -45,9 +47,11 @@ export interface SearchOptions {
   readonly seeds?: number | readonly [first: number, last: number] | undefined;
   /**
    * The real time after which no further seed starts, in milliseconds. Without `seeds`, it is the only limit.
-   * Shrinking a failure takes up to a minute more.
+   * Shrinking a failure takes up to `shrinkTimeMs` more.
    */
   readonly timeBudgetMs?: number | undefined;
+  /** The real time for shrinking a failure, in milliseconds. The default is a minute. */
+  readonly shrinkTimeMs?: number | undefined;
   /** Whether to run all seeds, also after one has failed. */
   readonly keepGoing?: boolean | undefined;
   /** Called after each run. */
@@ -98,6 +102,7 @@ export async function search(
     timeBudgetMs = Infinity,
     seeds = timeBudgetMs === Infinity ? 100 : Number.MAX_SAFE_INTEGER,
     keepGoing = false,
+    shrinkTimeMs,
     onprogress,
     signal,
   }: SearchOptions,
@@ -107,6 +112,9 @@ export async function search(
   if (last < first) throw new TypeError(`there are no seeds from ${first} to ${last}`);
   if (typeof timeBudgetMs !== 'number' || !(timeBudgetMs > 0)) {
     throw new TypeError(`timeBudgetMs is a positive number, and ${timeBudgetMs} is none`);
+  }
+  if (shrinkTimeMs !== undefined && (typeof shrinkTimeMs !== 'number' || !(shrinkTimeMs >= 0))) {
+    throw new TypeError(`shrinkTimeMs is a number from 0 on, and ${shrinkTimeMs} is none`);
   }
   const clock = realHost();
   const deadline = clock.now() + timeBudgetMs;
@@ -152,19 +160,32 @@ export async function search(
     ...remarks.sum(),
     failedSeeds: failedSeeds.sort((a, b) => a - b),
     uncovered: [...coverage].flatMap(([message, held]) => (held ? [] : message)).sort(),
-    ...(lowest && { finding: await investigate(counted, lowest) }),
+    ...(lowest && { finding: await investigate(counted, lowest, shrinkTimeMs) }),
   };
 }
 
 /** Replays a failure from the list of its faults, and shrinks that. */
-export async function investigate(run: Runner, found: FailedRun): Promise<Finding> {
+export async function investigate(
+  run: Runner,
+  found: FailedRun,
+  shrinkTimeMs?: number,
+): Promise<Finding> {
   const { seed } = found;
   const original = await run({ seed, faults: found.faults, isQuick: false });
   if (!hasFailed(original) || original.hash !== found.hash) {
     return { original: found, shrunk: found, isReplayable: false };
   }
-  const fewest = await shrink((faults) => run({ seed, faults, isQuick: true }), original);
+  const { best: fewest, isCutShort } = await shrink(
+    (faults) => run({ seed, faults, isQuick: true }),
+    original,
+    shrinkTimeMs,
+  );
   const shrunk =
     fewest === original ? original : await run({ seed, faults: fewest.faults, isQuick: false });
-  return { original, shrunk: hasFailed(shrunk) ? shrunk : original, isReplayable: true };
+  return {
+    original,
+    shrunk: hasFailed(shrunk) ? shrunk : original,
+    isReplayable: true,
+    isCutShort,
+  };
 }

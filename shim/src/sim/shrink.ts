@@ -9,10 +9,10 @@ import {
   type RunResult,
 } from './result.ts';
 
-/** The real time after which shrinking starts no more runs, in milliseconds. */
+/** The real time after which shrinking starts no more runs by default, in milliseconds. */
 const LONGEST_SHRINKING_MS = 60_000;
 
-/** The most runs for a watchdog's failure, where each run that still fails takes seconds. */
+/** The default's most runs for a watchdog's failure, where each run that still fails takes seconds. */
 const MOST_WATCHDOG_RUNS = 6;
 
 /** Faults are moved only in lists up to this length, and with this many attempts for each that goes. */
@@ -21,23 +21,32 @@ const moving = { longestList: 8, attempts: 80, farthest: 16 };
 /** Makes a run with a list of faults. */
 export type Trial = (faults: readonly FaultPlace[]) => Promise<RunResult>;
 
-/** Returns the failing run with the fewest faults that it has found. */
-export async function shrink(trial: Trial, original: FailedRun): Promise<FailedRun> {
-  const shrinker = new Shrinker(trial, original);
+/** Returns the failing run with the fewest faults that it has found, and whether it had more to try. */
+export async function shrink(
+  trial: Trial,
+  original: FailedRun,
+  timeMs?: number,
+): Promise<{ best: FailedRun; isCutShort: boolean }> {
+  const shrinker = new Shrinker(trial, original, timeMs);
   await shrinker.remove();
   while (await shrinker.move()) await shrinker.remove();
-  return shrinker.best;
+  return shrinker;
 }
 
 class Shrinker {
   best: FailedRun;
+  isCutShort = false;
   readonly #trial: Trial;
   readonly #tried = new Set<string>();
   readonly #random: Random;
   readonly #clock = realHost();
-  readonly #deadline = this.#clock.now() + LONGEST_SHRINKING_MS;
+  readonly #deadline: number;
+  readonly #mostRuns: number;
 
-  constructor(trial: Trial, original: FailedRun) {
+  constructor(trial: Trial, original: FailedRun, timeMs: number | undefined) {
+    this.#deadline = this.#clock.now() + (timeMs ?? LONGEST_SHRINKING_MS);
+    const isSlow = timeMs === undefined && original.failure.kind === 'watchdog';
+    this.#mostRuns = isSlow ? MOST_WATCHDOG_RUNS : Infinity;
     this.#trial = trial;
     this.best = original;
     this.#random = new Random(original.seed, 'shrinking');
@@ -87,9 +96,9 @@ class Shrinker {
   async #attempt(faults: readonly FaultPlace[]): Promise<boolean> {
     const { failure, faults: present } = this.best;
     const key = faults.map((each) => [each.node, each.kind, each.event, each.index]).join('\n');
-    const isSpent = failure.kind === 'watchdog' && this.#tried.size >= MOST_WATCHDOG_RUNS;
     if (faults.length >= present.length || this.#tried.has(key)) return false;
-    if (isSpent || this.#clock.now() > this.#deadline) return false;
+    this.isCutShort = this.#tried.size >= this.#mostRuns || this.#clock.now() >= this.#deadline;
+    if (this.isCutShort) return false;
     this.#tried.add(key);
     const result = await this.#trial(faults);
     if (!hasFailed(result) || signatureOf(result.failure) !== signatureOf(failure)) return false;

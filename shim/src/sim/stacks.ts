@@ -2,11 +2,12 @@ import { CoreModule } from '../abi/core-module.ts';
 import { TrapDetails } from '../abi/trap-details.ts';
 import { formatFrame, wasmFrames, type WasmFrame } from '../abi/wasm-stack.ts';
 import type { Program } from '../wasi/program.ts';
+import { isLibraryFrame } from './library-frames.ts';
 import type { ThreadStack } from './result.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
-/** The most frames of one thread in a report. */
+/** The most frames of one thread in a report, beside those of libraries. */
 const MOST_FRAMES = 24;
 
 /** The most frames of one thread below a fault, and the most threads. */
@@ -84,9 +85,10 @@ export function hasNames(frames: string): boolean {
 export function formatFaultStacks(stacks: readonly Omit<ThreadStack, 'node'>[]): string {
   const groups = [...Map.groupBy(stacks, ({ frames }) => frames)].filter(([frames]) => frames);
   const lines = groups.slice(0, belowFault.threads).flatMap(([frames, threads]) => {
-    const all = frames.split('\n').map((line) => line.trimStart());
-    const start = Math.max(0, all.findIndex((line) => SOURCE_LINE.test(line)) - 1);
-    const shown = all.slice(start, start + belowFault.frames);
+    const all = frames.split('\n');
+    const isOwn = (line: string): boolean => SOURCE_LINE.test(line) && !isLibraryFrame(line);
+    const start = Math.max(0, all.findIndex(isOwn) - 1);
+    const shown = all.slice(start, start + belowFault.frames).map((line) => line.trimStart());
     if (stacks.length === 1) return shown;
     const names = threads.map(({ thread }) => thread ?? 'the main thread').join(', ');
     return [`${names}:`, ...shown.map((line) => `  ${line}`)];
@@ -124,7 +126,7 @@ function aboveKernel(lines: readonly string[]): readonly string[] {
 
 /** Joins the innermost frames. */
 export function shortened(lines: readonly string[]): string {
-  return [...lines.slice(0, MOST_FRAMES), ...(lines.length > MOST_FRAMES ? ['    …'] : [])].join(
-    '\n',
-  );
+  let count = 0;
+  const end = lines.findIndex((line) => !isLibraryFrame(line) && ++count > MOST_FRAMES);
+  return (end === -1 ? lines : [...lines.slice(0, end), '    …']).join('\n');
 }

@@ -79,7 +79,7 @@ const operations: { [Name in Operation]: (given: Given<Name>) => Promise<Returne
     const { finding } = result;
     if (finding === undefined) return { result };
     const file = await sim.failureFile(finding.shrunk);
-    return { result, found: { finding, report: formatReport(finding), file } };
+    return { result, found: { finding, report: formatReport(finding, { full: true }), file } };
   },
 
   async open({ text, supplied }) {
@@ -109,7 +109,10 @@ const operations: { [Name in Operation]: (given: Given<Name>) => Promise<Returne
     const { failure } = result;
     if (failure === undefined) return { result, report: formatSummary(result) };
     const run = { ...result, failure };
-    return { result, report: formatReport({ original: run, shrunk: run, isReplayable: true }) };
+    return {
+      result,
+      report: formatReport({ original: run, shrunk: run, isReplayable: true }, { full: true }),
+    };
   },
 
   async inspect({ step, node }) {
