@@ -71,6 +71,8 @@ export { linkBelowSite } from './service-worker/root-paths.ts';
 export { warn, watchWarnings } from './service-worker/warnings.ts';
 
 export type { FileSource } from './sim/disk/on-demand.ts';
+export { FILE_SYSTEMS, isFileSystem } from './sim/disk/choice.ts';
+export { tryExt4 } from './sim/disk/verdict.ts';
 export { formatDuration } from './sim/duration.ts';
 export { isSkipped, type Expectation } from './sim/expectation.ts';
 export { isFailureFile } from './sim/failure-file.ts';

@@ -13,6 +13,7 @@ import {
   type RunResult,
   type SearchProgress,
   type SearchResult,
+  type SimFileSystem,
   type SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import {
@@ -23,6 +24,7 @@ import {
   investigate,
   Remarks,
   search,
+  tryExt4,
   wrap,
 } from '../../../shim/src/tool.ts';
 import { version } from '../common/build-info.ts';
@@ -63,6 +65,7 @@ export interface SimOptions extends DebugOptions, ProgramOptions {
   seed?: number;
   seeds?: readonly [first: number, last: number];
   faults?: readonly FaultFamily[];
+  fileSystem?: SimFileSystem;
   keepGoing?: boolean;
   fullReport?: boolean;
   shrinkTime?: number;
@@ -107,13 +110,21 @@ export async function sim(
   const simulation = {
     ...target.options,
     ...(faults && { faults }),
+    ...(options.fileSystem && { fileSystem: options.fileSystem }),
     ...(options.processors && { processors: options.processors }),
     ...(timeLimit && { timeLimitMs: timeLimit }),
     ...(options.restartOn && { restartOn: options.restartOn }),
     ...(watchdog && { watchdogMs: watchdog }),
     ...(options.failOn?.includes('child-crash') && { failOnChildCrash: true }),
   };
-  if (options.debug) return await debug(simulation, failure ?? { seed }, options);
+  // Other rules make another run of the file's faults.
+  const isSameRun = (simulation.fileSystem ?? 'strict') === (target.options.fileSystem ?? 'strict');
+  const saved = failure && {
+    seed: failure.seed,
+    faults: failure.faults,
+    ...(isSameRun && { hash: failure.hash }),
+  };
+  if (options.debug) return await debug(simulation, saved ?? { seed }, options);
   const interrupted = catchSignals();
   if (options.test && (!target.isProgram || process.platform === 'win32')) {
     throw new ToolError('--test needs a single program, and Linux or macOS; leave it out');
@@ -124,7 +135,7 @@ export async function sim(
     const running = test
       ? command.runTest(test)
       : failure
-        ? command.replayFile(failure)
+        ? command.replayFile(failure, isSameRun)
         : seed === undefined
           ? command.search()
           : command.replaySeed(seed);
@@ -234,15 +245,21 @@ class SimCommand {
     ]);
   }
 
-  async replayFile(file: FailureFile): Promise<number> {
+  async replayFile(file: FailureFile, isSameRun: boolean): Promise<number> {
     const result = await this.#show(file.seed, file.faults);
-    if (this.#options.shrinkTime !== undefined && result.hash === file.hash)
+    if (this.#options.shrinkTime !== undefined && (!isSameRun || result.hash === file.hash))
       return await this.#shrinkAndReport(result, true);
     const finding = hasFailed(result)
-      ? { original: result, shrunk: result, isReplayable: true }
+      ? {
+          original: result,
+          shrunk: result,
+          isReplayable: true,
+          ext4: await tryExt4((request) => this.#pool.run(request), result),
+        }
       : undefined;
     if (finding !== undefined) await printLines(this.#reportLines(finding));
-    if (result.hash !== file.hash) {
+    if (finding && !isSameRun && this.#options.save) this.#failureFile = await this.#save(finding);
+    if (isSameRun && result.hash !== file.hash) {
       report(
         `the replay differs from the saved run, whose hash is ${file.hash}; it was saved by backtab ${file.backtab}, this is ${version}, and a seed belongs to one build`,
       );
@@ -435,6 +452,7 @@ class SimCommand {
     const words = [
       ...['backtab', 'sim', this.#path, '--seed', String(seed)],
       ...(faults ? ['--faults', faults.join(',') || 'none'] : []),
+      ...(this.#options.fileSystem ? ['--file-system', this.#options.fileSystem] : []),
       ...(timeLimit ? ['--time-limit', String(timeLimit / 1000)] : []),
       ...(watchdog ? ['--watchdog', String(watchdog / 1000)] : []),
       ...(this.#simulation.failOnChildCrash ? ['--fail-on', 'child-crash'] : []),

@@ -1,7 +1,11 @@
 /** Defines `backtab sim`. */
 import { Option, type Command } from 'commander';
-import { faultFamilies, type FaultFamily } from '../../../shim/src/sim/index.ts';
-import { MOST_PROCESSORS } from '../../../shim/src/tool.ts';
+import {
+  faultFamilies,
+  type FaultFamily,
+  type SimFileSystem,
+} from '../../../shim/src/sim/index.ts';
+import { FILE_SYSTEMS, isFileSystem, MOST_PROCESSORS } from '../../../shim/src/tool.ts';
 import { failConditions, sim, type FailCondition, type SimOptions } from './command.ts';
 import { parseCrashDirectory } from './crash-files.ts';
 import { ToolError } from '../../../builder/errors.ts';
@@ -51,6 +55,11 @@ function parseJobs(option: string, value: string): number {
 function parseProcessors(option: string, value: string): number {
   if (/^[1-9]\d*$/.test(value) && Number(value) <= MOST_PROCESSORS) return Number(value);
   throw new ToolError(`${option} ${value}: expected a number from 1 to ${MOST_PROCESSORS}`);
+}
+
+function parseFileSystem(option: string, value: string): SimFileSystem {
+  if (isFileSystem(value)) return value;
+  throw new ToolError(`${option} ${value}: expected ${FILE_SYSTEMS}`);
 }
 
 function parseFamilies(value: string, earlier: readonly FaultFamily[] = []): FaultFamily[] {
@@ -222,6 +231,13 @@ export function simCommand(ended: Ended): Command {
       ),
     )
     .option('--keep-going', 'run all seeds, also after one has failed')
+    .addOption(
+      parsed(
+        '--file-system <rules>',
+        'what a power loss can take: strict or ext4 (default: strict)',
+        parseFileSystem,
+      ),
+    )
     .addOption(parsed('--jobs <count>', 'use this many threads (default: all cores)', parseJobs))
     .addOption(
       parsed(

@@ -48,6 +48,11 @@ function formatJson({ name, result, durationMs, failure, failureFile }: Conclusi
     failure: finding && {
       ...{ seed: finding.shrunk.seed, ...finding.shrunk.failure, faults: finding.shrunk.faults },
       ...{ scriptedFaults: finding.shrunk.scriptedFaults, restarts: finding.shrunk.restarts },
+      ext4: finding.ext4 && {
+        verdict: finding.ext4.verdict,
+        runs: finding.ext4.runs,
+        fileSystem: finding.ext4.run?.fileSystem,
+      },
       ...{
         isReplayable: finding.isReplayable,
         file: failureFile,

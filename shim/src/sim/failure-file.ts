@@ -13,6 +13,7 @@ import {
   stringOf,
   type Reader,
 } from '../json.ts';
+import { readFileSystem } from './disk/choice.ts';
 import { sha256, version } from './engine.ts';
 import { SimulationError } from './error.ts';
 import { readExpectation } from './expectation.ts';
@@ -86,6 +87,7 @@ const readDocument = object({
   hash: string,
   failure: object({ kind: oneOf(...failureKinds), node: optional(string), message: string }),
   families: readFamilies,
+  fileSystem: optional(readFileSystem),
   timeLimitMs: optional(duration),
   restartOn: readRestartOn,
   faults: list(
@@ -131,7 +133,7 @@ export interface FailureFile {
 /** Writes the text of a failure file. */
 export async function writeFailureFile(
   setup: Setup,
-  { seed, hash, faults, failure: { kind, node, message } }: FailedRun,
+  { seed, hash, faults, fileSystem, failure: { kind, node, message } }: FailedRun,
   embed: boolean,
 ): Promise<string> {
   const contents: Record<string, string> = {};
@@ -174,7 +176,7 @@ export async function writeFailureFile(
     ...{ format: FORMAT, version: setup.rules, backtab: version, seed, hash },
     failure: { kind, node, message },
     restartOn: setup.restartOn,
-    ...{ families: setup.families, timeLimitMs: setup.timeLimitMs },
+    ...{ families: setup.families, fileSystem, timeLimitMs: setup.timeLimitMs },
     ...{ failOnChildCrash: setup.failOnChildCrash, expectation: setup.expectation },
     faults: faults.map((fault) => ({ ...fault, detail: undefined })),
     ...(setup.rules >= 2 && { processors: setup.processors }),
@@ -240,6 +242,7 @@ export function readFailureFile(text: string): FailureFile {
       nodes,
       faults: families,
       restartOn: document.restartOn,
+      fileSystem: document.fileSystem,
       failOnChildCrash,
       expectation,
       network,

@@ -5,6 +5,8 @@
  * @packageDocumentation
  */
 export { simulation, SimulationFailure, type Simulation } from './simulation.ts';
+export type { SimFileSystem } from './disk/choice.ts';
+export type { Ext4Verdict } from './disk/verdict.ts';
 export { SimulationError } from './error.ts';
 export { faultFamilies, type FaultFamily } from './fault-families.ts';
 export type { SimMount, SimNodeOptions, SimulationOptions } from './options.ts';

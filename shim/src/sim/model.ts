@@ -5,8 +5,10 @@
 import type { Disk } from '../disk/index.ts';
 import type { Host } from '../host/host.ts';
 import type { Mounted } from '../worker/mounts.ts';
+import type { SimFileSystem } from './disk/choice.ts';
 import type { DiskErrors } from './disk/errors.ts';
 import type { DiskImage } from './disk/image.ts';
+import type { Loss } from './disk/losses.ts';
 import type { OnDemand } from './disk/on-demand.ts';
 import type { FaultFamily } from './fault-families.ts';
 import type { Random } from './random.ts';
@@ -108,6 +110,7 @@ export interface SimRun {
   readonly seed: number;
   /** What holds for all runs. A change of what a replay does must ask for its `rules`. */
   readonly setup: { readonly rules: Rules; readonly processors: number };
+  readonly fileSystem: SimFileSystem;
   readonly nodes: readonly SimNode[];
   /** Whether it has one node, and no JavaScript workload. */
   readonly isAlone: boolean;
@@ -159,12 +162,8 @@ export interface Model {
 export interface SimDisk {
   /** Mounts it for a life. The node closes it after an exit, and abandons it after a crash. */
   open(life: Life): Promise<Disk>;
-  /**
-   * Called at the moment of a crash, before the node abandons the disk.
-   *
-   * @returns what is lost, in words such as `undoes rename /a to /b`
-   */
-  crash(kind: 'kill' | 'power', random: Random): string[];
+  /** Called at the moment of a crash, before the node abandons the disk. */
+  crash(kind: 'kill' | 'power', random: Random): Loss[];
   /** A read-only copy of what a program would read now. Making it does not change the run. */
   view(host: Host): Disk;
   /** What a program would read now, for the next node that uses the disk. */

@@ -12,6 +12,7 @@ import { Mounts, type Mounted } from '../worker/mounts.ts';
 import { startNode, type NodeParts, type RunningNode } from '../worker/run-node.ts';
 import { DiskErrors } from './disk/errors.ts';
 import { createSimDisk, openTemporaryDisk, type DiskImage } from './disk/index.ts';
+import { explainLosses } from './disk/losses.ts';
 import { OnDemand } from './disk/on-demand.ts';
 import { formatDuration } from './duration.ts';
 import { SimulationError } from './error.ts';
@@ -240,9 +241,12 @@ export class ProgramNode extends Machine {
     if (this.hasExited || this.run.isOver) return () => undefined;
     const wasUp = current?.state === 'starting' || current?.state === 'running';
     if (current !== undefined) current.state = 'crashed';
+    const { isObserved } = this.run;
+    const wasDurable = isObserved && kind === 'power' ? this.unsynced.length === 0 : undefined;
     const losses = [...this.#disks.values()].flatMap((disk) => disk.crash(kind, random));
-    describe?.(kind === 'power' ? [...losses, ...this.run.network.halfOpenWithout(this)] : losses);
-    for (const loss of losses) this.record('disk', loss);
+    const lines = isObserved ? explainLosses(losses, wasDurable) : [];
+    describe?.(kind === 'power' ? [...lines, ...this.run.network.halfOpenWithout(this)] : lines);
+    for (const { text } of losses) this.record('disk', text);
     if (kind === 'power') {
       this.#hasLostPower = true;
       this.run.network.powerOff(this);

@@ -2,6 +2,7 @@
 import { nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
 import type { placeKeys } from '../common/option-keys.ts';
 import { integer, JsonValue, list, oneOf } from '../json.ts';
+import type { SimFileSystem } from './disk/choice.ts';
 import type { FileSource } from './disk/on-demand.ts';
 import { SimulationError } from './error.ts';
 import type { Expectation } from './expectation.ts';
@@ -94,6 +95,8 @@ export interface SimulationOptions {
   readonly expectation?: Expectation | undefined;
   /** Where disks take the files that they lack from. @internal */
   readonly fileSource?: FileSource | undefined;
+  /** The rules for what a power loss can take. The default is `strict`. */
+  readonly fileSystem?: SimFileSystem | undefined;
   /** The number of processors that each program sees, from 1 to 64. The default is 4. */
   readonly processors?: number;
   /** The version of the failure file that these options come from. @internal */

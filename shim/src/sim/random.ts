@@ -20,6 +20,11 @@ export class Random {
     for (let round = 0; round < 12; round++) this.uint32();
   }
 
+  /** An independent stream for each key and each state of this one, which does not advance. */
+  fork(key: number): Random {
+    return new Random(this.#a, this.#b, this.#c, key);
+  }
+
   /** 32 random bits. */
   uint32(): number {
     const result = (this.#a + this.#b + this.#counter) | 0;

@@ -1,4 +1,5 @@
 /** The text that tells a person about a failure. */
+import { powerLossSections } from './disk/verdict.ts';
 import { formatDuration } from './duration.ts';
 import { excerpt } from './excerpt.ts';
 import { incidentSections, restartRemarks } from './incidents.ts';
@@ -46,6 +47,7 @@ export function formatReport(
     { text: formatHeadline(shrunk), weight: 2, head: 0.5 },
     { text: [heading, ...faultLines(faults)].join('\n'), weight: 3, head: 0 },
     ...incidentSections(shrunk).map((text) => ({ text, weight: 3, head: 0 })),
+    ...powerLossSections(shrunk, finding.ext4).map((text) => ({ text, weight: 3, head: 1 })),
     ...exceptionSections(failure).map(essential),
     ...stackSections(failure),
     ...outputSections(failure),

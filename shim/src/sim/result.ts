@@ -1,4 +1,5 @@
 /** What a run produces. All of it can be cloned, and all but events can be serialized as JSON. */
+import type { SimFileSystem } from './disk/choice.ts';
 import type { ProgramProfile } from './profiles.ts';
 
 /** The place of a fault: the nth event of some kind on a node. */
@@ -108,6 +109,8 @@ export interface RunResult {
   readonly scriptedFaults?: readonly ScriptedFault[];
   /** The restarts that `restartOn` has allowed, in order, if any. */
   readonly restarts?: readonly Restart[];
+  /** The rules of its power losses. It is absent for `strict`. */
+  readonly fileSystem?: SimFileSystem;
   /** Absent if the run passed. */
   readonly failure?: Failure;
   /** For the message of each `sometimes` or `reachable` assertion, whether it held in this run. */

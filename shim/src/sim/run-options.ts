@@ -1,3 +1,4 @@
+import type { SimFileSystem } from './disk/choice.ts';
 import type { Model } from './model.ts';
 import type { FaultPlace, SimEvent } from './result.ts';
 
@@ -7,10 +8,12 @@ export type ReadFiles = (
   path: string,
 ) => Promise<(readonly [path: string, contents: Uint8Array])[] | undefined>;
 
-/** How to run one seed. Only `faults` changes what happens. */
+/** How to run one seed. Only `faults` and `fileSystem` change what happens. */
 export interface RunOptions {
   /** The faults to inject, instead of those that the seed chooses. */
   readonly faults?: readonly FaultPlace[] | undefined;
+  /** Replaces the simulation's `fileSystem`. */
+  readonly fileSystem?: SimFileSystem | undefined;
   /** Called for each event. */
   readonly onevent?: ((event: SimEvent) => void) | undefined;
   /** Adds events of the type `syscall`, as the option `trace` of `spawn` does. */

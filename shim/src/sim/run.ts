@@ -1,7 +1,9 @@
 import type { Clock } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
+import { JsonValue } from '../json.ts';
 import { MAX_HOST } from '../net/address.ts';
 import type { Trace } from '../wasi/trace.ts';
+import { readFileSystem, type SimFileSystem } from './disk/choice.ts';
 import { formatDuration } from './duration.ts';
 import { realHost } from './engine.ts';
 import { FaultSchedule, type FaultSource, type ScheduleOwner } from './fault-schedule.ts';
@@ -65,6 +67,7 @@ export interface RunContext {
 export class Run implements SimRun, ScheduleOwner {
   readonly seed: number;
   readonly setup: Setup;
+  readonly fileSystem: SimFileSystem;
   readonly isAlone: boolean;
   readonly isPilot: boolean;
   readonly isObserved: boolean;
@@ -123,6 +126,8 @@ export class Run implements SimRun, ScheduleOwner {
     const { setup } = context;
     this.seed = seed;
     this.setup = setup;
+    const { fileSystem = setup.fileSystem } = options;
+    this.fileSystem = readFileSystem(new JsonValue(fileSystem, ['fileSystem']));
     this.#context = context;
     this.#options = options;
     this.isAlone = setup.nodes.length === 1 && setup.workload === undefined;
@@ -443,6 +448,7 @@ export class Run implements SimRun, ScheduleOwner {
     return {
       seed: this.seed,
       hash: this.#hash.toString(),
+      ...(this.fileSystem !== 'strict' && { fileSystem: this.fileSystem }),
       timeMs: this.loop.now,
       steps: this.loop.steps,
       faults: this.#faults,

@@ -1,4 +1,6 @@
 /** The search for a failing seed. It runs seeds wherever it is told to. */
+import type { SimFileSystem } from './disk/choice.ts';
+import { tryExt4, type Ext4Verdict } from './disk/verdict.ts';
 import { realHost } from './engine.ts';
 import type { CodeCoverage } from './profiles.ts';
 import { Remarks, type RepeatedCrash, type RepeatedRestart } from './remarks.ts';
@@ -10,6 +12,8 @@ export interface RunRequest {
   readonly seed: number;
   /** The faults to inject, instead of those that the seed chooses. */
   readonly faults?: readonly FaultPlace[] | undefined;
+  /** Replaces the simulation's `fileSystem`. */
+  readonly fileSystem?: SimFileSystem | undefined;
   /** Whether stacks can be left out. */
   readonly isQuick: boolean;
 }
@@ -23,6 +27,8 @@ export interface Finding {
   readonly original: FailedRun;
   /** The run with the fewest faults that fails in the same way. */
   readonly shrunk: FailedRun;
+  /** Whether the shrunk run also fails under ext4's rules. It is absent without a power loss. */
+  readonly ext4?: Ext4Verdict | undefined;
   /** Whether a replay had the same hash. If not, nothing was shrunk. */
   readonly isReplayable: boolean;
   /** Whether shrinking has run out of time. */
@@ -182,10 +188,6 @@ export async function investigate(
   );
   const shrunk =
     fewest === original ? original : await run({ seed, faults: fewest.faults, isQuick: false });
-  return {
-    original,
-    shrunk: hasFailed(shrunk) ? shrunk : original,
-    isReplayable: true,
-    isCutShort,
-  };
+  const best = hasFailed(shrunk) ? shrunk : original;
+  return { original, shrunk: best, isReplayable: true, isCutShort, ext4: await tryExt4(run, best) };
 }

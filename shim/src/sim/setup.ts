@@ -10,6 +10,7 @@ import { parseHost } from '../net/address.ts';
 import { loadProgram, ProgramError, type Program } from '../wasi/program.ts';
 import { Mounts } from '../worker/mounts.ts';
 import { Compiler } from './compiler.ts';
+import { readFileSystem, type SimFileSystem } from './disk/choice.ts';
 import { readDiskImage, type DiskImage } from './disk/index.ts';
 import { download, realHost, sha256 } from './engine.ts';
 import { SimulationError } from './error.ts';
@@ -72,6 +73,7 @@ export interface Setup extends Pick<
 > {
   readonly rules: Rules;
   readonly processors: number;
+  readonly fileSystem: SimFileSystem;
   readonly network: string;
   readonly families: readonly FaultFamily[];
   readonly timeLimitMs: number | undefined;
@@ -94,6 +96,7 @@ export async function createSetup({
   const known = [
     'nodes',
     'faults',
+    'fileSystem',
     'workload',
     'timeLimitMs',
     'watchdogMs',
@@ -112,6 +115,7 @@ export async function createSetup({
   );
   const processors = readProcessors(new JsonValue(options.processors, ['processors']));
   const families = readFamilies(new JsonValue(options.faults ?? defaultFaults, ['faults']));
+  const fileSystem = readFileSystem(new JsonValue(options.fileSystem, ['fileSystem']));
   if (timeLimitMs !== undefined && !(timeLimitMs > 0 && Number.isFinite(timeLimitMs))) {
     throw new JsonValue(timeLimitMs, ['timeLimitMs']).wrong('a positive number');
   }
@@ -161,6 +165,7 @@ export async function createSetup({
     processors,
     network,
     families,
+    fileSystem,
     timeLimitMs,
     watchdogMs,
     restartOn,

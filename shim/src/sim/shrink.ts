@@ -109,7 +109,7 @@ class Shrinker {
 }
 
 /** What makes two failures the same. Numbers in a message may be the values that an assertion saw. */
-function signatureOf({ kind, node, message, cause = message }: Failure): string {
+export function signatureOf({ kind, node, message, cause = message }: Failure): string {
   const [line = ''] = cause.split('\n');
   if (kind === 'time-limit' || kind === 'deadlock') return kind;
   return `${kind} ${node} ${kind === 'status' && cause === message ? line : line.replace(/\d+/g, '0')}`;

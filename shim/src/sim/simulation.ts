@@ -1,3 +1,4 @@
+import { tryExt4, type Ext4Verdict } from './disk/verdict.ts';
 import { SimulationError } from './error.ts';
 import { writeFailureFile } from './failure-file.ts';
 import type { EventCount } from './model.ts';
@@ -44,6 +45,8 @@ export interface Simulation {
    * @throws SimulationFailure if a seed fails, or if a `sometimes` or `reachable` assertion never held.
    */
   check(options?: SearchOptions): Promise<SearchResult>;
+  /** Repeats a failed run under ext4's rules, as `search` does for `Finding.ext4`. Without a power loss, it resolves to undefined. */
+  tryExt4(run: FailedRun): Promise<Ext4Verdict | undefined>;
   /**
    * Returns the text of a file that replays a failure.
    *
@@ -118,6 +121,10 @@ class Simulator implements Simulation {
 
   failureFile(run: FailedRun, { embed = true } = {}): Promise<string> {
     return writeFailureFile(this.#setup, run, embed);
+  }
+
+  tryExt4(run: FailedRun): Promise<Ext4Verdict | undefined> {
+    return tryExt4(({ seed, ...request }) => this.run(seed, request), run);
   }
 
   async #runPilot(): Promise<Pilot> {

@@ -109,9 +109,13 @@ const operations: { [Name in Operation]: (given: Given<Name>) => Promise<Returne
     const { failure } = result;
     if (failure === undefined) return { result, report: formatSummary(result) };
     const run = { ...result, failure };
+    const ext4 = await opened().sim.tryExt4(run);
     return {
       result,
-      report: formatReport({ original: run, shrunk: run, isReplayable: true }, { full: true }),
+      report: formatReport(
+        { original: run, shrunk: run, isReplayable: true, ext4 },
+        { full: true },
+      ),
     };
   },
 

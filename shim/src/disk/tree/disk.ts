@@ -63,8 +63,8 @@ export type NewTime = 'keep' | 'now' | { readonly seconds: number; readonly nano
 export interface Syncable {
   /** What a synchronous write covers, if that is less. */
   readonly afterWrite?: Syncable;
-  /** Makes it durable. Returns undefined if it already is. */
-  sync(): Promise<void> | undefined;
+  /** Makes it durable. Returns undefined if it already is. `isDataOnly` stands for fdatasync. */
+  sync(isDataOnly?: boolean): Promise<void> | undefined;
 }
 
 /** What a disk of the simulator is told besides. Other disks commit everything together. */

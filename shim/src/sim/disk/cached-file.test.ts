@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { Random } from '../random.ts';
 import { CachedFile } from './cached-file.ts';
 import { Contents, PAGE_SIZE } from './contents.ts';
+import { currentMark } from './order.ts';
 
 const page = (index: number) => ({ begin: index * PAGE_SIZE, end: (index + 1) * PAGE_SIZE });
 const pages = (count: number, byte: number) => new Uint8Array(count * PAGE_SIZE).fill(byte);
@@ -13,7 +14,7 @@ function outcomes(work: (file: CachedFile, random: Random) => void): string {
   for (let seed = 1; seed <= 200; seed++) {
     const [file, random] = [new CachedFile(new Contents()), new Random(seed)];
     work(file, random);
-    file.losePower(random);
+    file.losePower('/f', file.chooseOutcome(random));
     const length = Math.ceil(file.contents.size / PAGE_SIZE);
     found.add(Array.from({ length }, (_, index) => file.contents.page(index)[0]).join(''));
   }
@@ -24,7 +25,7 @@ test('a sync of a range keeps its pages and the size that they need, and nothing
   const found = outcomes((file) => {
     file.write(0, pages(1, 1));
     file.write(PAGE_SIZE, pages(2, 2));
-    file.writeBack(file.mark, page(1));
+    file.writeBack(currentMark(), page(1));
   });
   assert.equal(found, '02 020 022 12 120 122');
 });
@@ -34,7 +35,7 @@ test('it keeps truncations, and what they have cut off stays away', () => {
     file.write(0, pages(3, 1));
     file.resize(2 * PAGE_SIZE);
     file.resize(4 * PAGE_SIZE);
-    file.writeBack(file.mark, page(0));
+    file.writeBack(currentMark(), page(0));
   });
   assert.equal(found, '1000 1100');
 });
@@ -42,9 +43,9 @@ test('it keeps truncations, and what they have cut off stays away', () => {
 test('an fsync that it overtakes covers the earlier writes only', () => {
   const found = outcomes((file) => {
     file.write(0, pages(3, 1));
-    const { mark } = file;
+    const mark = currentMark();
     file.write(0, pages(2, 2));
-    file.writeBack(file.mark, page(1));
+    file.writeBack(currentMark(), page(1));
     file.writeBack(mark);
   });
   assert.equal(found, '121 221');
@@ -53,8 +54,8 @@ test('an fsync that it overtakes covers the earlier writes only', () => {
 test('its failure forgets no other page', () => {
   const found = outcomes((file, random) => {
     file.write(0, pages(3, 1));
-    file.failWriteBack(file.mark, page(1), random);
-    file.writeBack(file.mark);
+    file.failWriteBack(currentMark(), page(1), random);
+    file.writeBack(currentMark());
   });
   assert.equal(found, '101');
 });

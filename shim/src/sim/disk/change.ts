@@ -6,12 +6,17 @@ export interface Write {
   readonly bytes: Uint8Array;
   /** The file's size afterwards. */
   readonly size: number;
+  /** Whether it clears the rest of the last page for a truncation. That allocates no block. */
+  readonly isZeroing: boolean;
 }
 
 export interface Resize {
   readonly bytes?: undefined;
   readonly size: number;
 }
+
+/** A change with its place in the order of all. A sync of other pages can raise its size. */
+export type Numbered<Kind extends Change> = Kind & { readonly number: number; size: number };
 
 /** The part of a write between two offsets, in a list that is empty if there is none. */
 export function partOf<Kind extends Write>(write: Kind, begin: number, end: number): Kind[] {

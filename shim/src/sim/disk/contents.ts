@@ -19,7 +19,9 @@ export class Contents {
   #size = 0;
   /** A missing page is zeros, and so is everything at and beyond the size. */
   #pages = new Map<number, Uint8Array>();
-  /** The pages that no copy has. Undefined while the map itself is shared. */
+  /** Missing pages to which zeros were written. Unlike holes, they have blocks. */
+  #zeroed = new Set<number>();
+  /** The pages that no copy has. Undefined while the map and the set themselves are shared. */
   #owned: Set<number> | undefined;
 
   get size(): number {
@@ -31,6 +33,7 @@ export class Contents {
     const copy = new Contents();
     copy.#size = this.#size;
     copy.#pages = this.#pages;
+    copy.#zeroed = this.#zeroed;
     this.#owned = undefined;
     return copy;
   }
@@ -53,13 +56,30 @@ export class Contents {
     return nextData(this.#pages, PAGE_SIZE, offset);
   }
 
+  /** Whether anything has been written to the page with this index. */
+  hasBlock(index: number): boolean {
+    return this.#pages.has(index) || this.#zeroed.has(index);
+  }
+
+  /** The indexes of the pages that can differ from another's, in ascending order. */
+  unsharedPages(other: Contents): number[] {
+    return [...new Set([...this.#pages.keys(), ...other.#pages.keys()])]
+      .filter((index) => this.#pages.get(index) !== other.#pages.get(index))
+      .sort((a, b) => a - b);
+  }
+
   /** Writes the bytes, and grows if they end beyond the size. */
   write(offset: number, bytes: Uint8Array): void {
     for (let done = 0; done < bytes.length;) {
       const from = (offset + done) % PAGE_SIZE;
       const part = bytes.subarray(done, done + PAGE_SIZE - from);
       const index = Math.floor((offset + done) / PAGE_SIZE);
-      if (this.#pages.has(index) || !isZero(part)) this.#ownPage(index).set(part, from);
+      if (this.#pages.has(index) || !isZero(part)) {
+        this.#ownPage(index).set(part, from);
+      } else {
+        this.#ownMap();
+        this.#zeroed.add(index);
+      }
       done += part.length;
     }
     this.#size = Math.max(this.#size, offset + bytes.length);
@@ -68,8 +88,8 @@ export class Contents {
   resize(size: number): void {
     if (size < this.#size) {
       this.#ownMap();
-      for (const index of this.#pages.keys()) {
-        if (index * PAGE_SIZE >= size) this.#pages.delete(index);
+      for (const pages of [this.#pages, this.#zeroed]) {
+        for (const index of pages.keys()) if (index * PAGE_SIZE >= size) pages.delete(index);
       }
       const last = Math.floor(size / PAGE_SIZE);
       if (this.#pages.has(last)) this.#ownPage(last).fill(0, size % PAGE_SIZE);
@@ -84,7 +104,10 @@ export class Contents {
   }
 
   #ownMap(): Set<number> {
-    if (this.#owned === undefined) this.#pages = new Map(this.#pages);
+    if (this.#owned === undefined) {
+      this.#pages = new Map(this.#pages);
+      this.#zeroed = new Set(this.#zeroed);
+    }
     return (this.#owned ??= new Set());
   }
 

@@ -1,8 +1,9 @@
-import type { Random } from '../random.ts';
 import type { PageRange } from './contents.ts';
 import { DiskImage, durableCopy } from './image.ts';
+import type { Journal } from './journal.ts';
 import { Names } from './names.ts';
 import { buildTree, type FileNode, type InodeTree } from './node.ts';
+import { currentMark } from './order.ts';
 
 /** What Linux keeps of a disk while programs come and go: the device and the page cache. */
 export class FileSystem {
@@ -10,6 +11,8 @@ export class FileSystem {
   readonly names = new Names();
   /** The files that may differ from the device, apart from those that are deleted and closed. */
   readonly changed = new Set<FileNode>();
+  /** Present under ext4's rules. */
+  journal: Journal | undefined;
   nextIno: number;
   readonly #prefix: string;
 
@@ -48,20 +51,21 @@ export class FileSystem {
 
   /** What a power loss can undo, in words. */
   unsynced(): string[] {
-    const files = [...this.changed].filter(({ data }) => data.unsynced !== 0);
-    return [
-      ...this.names.unsynced,
-      ...files.map((file) => `change ${this.pathOf(file)} (${file.data.unsynced} times)`),
-    ];
+    const committed = this.journal?.committed ?? 0;
+    const files = [...this.changed].flatMap((file) => {
+      const count = file.data.unsyncedSince(this.journal?.marksOf(file, committed).written ?? 0);
+      return count === 0 ? [] : `change ${this.pathOf(file)} (${count} times)`;
+    });
+    return [...this.names.unsyncedSince(committed), ...files];
   }
 
   /** Begins `sync`, and returns the function that completes it. */
   beginSync(): () => void {
-    const { mark } = this.names;
-    const files = [...this.changed].map((file) => ({ file, mark: file.data.mark }));
+    const [mark, files] = [currentMark(), [...this.changed]];
     return () => {
+      this.journal?.commit(mark);
       this.names.writeBack(mark);
-      for (const each of files) this.writeBack(each.file, each.mark);
+      for (const file of files) this.writeBack(file, mark);
     };
   }
 
@@ -69,17 +73,5 @@ export class FileSystem {
   writeBack(file: FileNode, mark: number, range?: PageRange): void {
     file.data.writeBack(mark, range);
     if (file.data.isClean) this.changed.delete(file);
-  }
-
-  /** Empties the page cache, of which any part may have been written. Returns the losses in words. */
-  losePower(random: Random): string[] {
-    const losses = this.names.losePower(random).map((text) => `undoes ${text}`);
-    this.changed.clear();
-    // A deleted file may be back.
-    for (const node of this.mount().nodes.values()) {
-      const loss = node.data.isClean ? undefined : node.data.losePower(random);
-      if (loss !== undefined) losses.push(`${this.pathOf(node)} ${loss}`);
-    }
-    return losses;
   }
 }

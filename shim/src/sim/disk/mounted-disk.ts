@@ -7,6 +7,7 @@ import type { SymlinkInode } from '../../disk/tree/inode.ts';
 import { perHost } from '../../host/per-host.ts';
 import type { Random } from '../random.ts';
 import { PAGE_SIZE, pageEnd } from './contents.ts';
+import { simpleLoss, type Loss } from './losses.ts';
 import type { Binding } from './names.ts';
 import { FileNode } from './node.ts';
 import { OpenFile, syncFileSystem, type MountParts } from './syncs.ts';
@@ -62,6 +63,7 @@ export class MountedDisk extends Disk {
       faults.checkWrite(life, { path, fileSize: file.size, offset, length });
     const copy = bytes.slice();
     const apply = (part = copy): void => {
+      fileSystem.journal?.write(node);
       node.data.write(offset, part);
       this.#dataChanged(file, node);
       life.node.record('write', `${path}: ${part.length} bytes at ${offset}`, part);
@@ -95,6 +97,7 @@ export class MountedDisk extends Disk {
     if (size > MAX_FILE_SIZE) throw tooLarge();
     const { life, fileSystem } = this.#parts;
     const node = this.#nodeOf(file);
+    fileSystem.journal?.truncate(node, size);
     node.data.resize(size);
     this.#dataChanged(file, node);
     life.node.record('write', `${fileSystem.pathOf(node)}: size ${size}`);
@@ -106,6 +109,7 @@ export class MountedDisk extends Disk {
     file.size = node.data.contents.size;
     this.touchModified(file, this.now());
     this.#parts.fileSystem.changed.add(node);
+    this.#parts.fileSystem.journal?.commit(node.data.spilled);
   }
 
   /** The kernel writes stores in the order of their addresses, so a kill must not see a part. */
@@ -192,8 +196,19 @@ export class MountedDisk extends Disk {
     this.#namesChanged('exchange', ...bindings);
   }
 
+  override setPermissions(...parameters: Parameters<Disk['setPermissions']>): void {
+    super.setPermissions(...parameters);
+    this.#parts.fileSystem.journal?.touch(this.#nodeOf(parameters[0]));
+  }
+
+  override setTimes(...parameters: Parameters<Disk['setTimes']>): void {
+    super.setTimes(...parameters);
+    this.#parts.fileSystem.journal?.touch(this.#nodeOf(parameters[0]));
+  }
+
   override release(inode: Inode): void {
     super.release(inode);
+    this.#parts.fileSystem.journal?.close(this.#nodeOf(inode));
     if (inode.freed) this.#parts.fileSystem.changed.delete(this.#nodeOf(inode));
   }
 
@@ -210,6 +225,7 @@ export class MountedDisk extends Disk {
     const node = new FileNode(inode);
     this.#nodes.set(inode, node);
     this.#parts.fileSystem.nextIno = inode.ino + 1;
+    this.#parts.fileSystem.journal?.create(node);
     return node;
   }
 
@@ -223,6 +239,7 @@ export class MountedDisk extends Disk {
     const { life, fileSystem } = this.#parts;
     const paths = bindings.map(({ directory, name }) => fileSystem.pathOf(directory, name));
     const text = `${call} ${paths.join(' to ')}`;
+    fileSystem.journal?.changeNames(call, bindings);
     fileSystem.names.add(text, bindings);
     for (const { directory, name, before, after } of bindings) {
       if (after !== undefined) after.place = { directory, name };
@@ -249,11 +266,11 @@ export class MountedDisk extends Disk {
     return syncFileSystem(this.#parts);
   }
 
-  /** Closes it at a crash. Returns what that does to a write in progress, in words. */
-  interrupt(random: Random): string[] {
+  /** Closes it at a crash. Returns what that does to a write in progress. */
+  interrupt(random: Random): Loss[] {
     const cut = this.#cutWrite?.(random);
     void this.close();
-    return cut === undefined ? [] : [cut];
+    return cut === undefined ? [] : [simpleLoss(cut, 'cut-write')];
   }
 
   /** An exit syncs nothing. */

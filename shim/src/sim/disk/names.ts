@@ -4,6 +4,7 @@
  */
 import type { Random } from '../random.ts';
 import type { FileNode } from './node.ts';
+import { nextNumber } from './order.ts';
 
 /** Beyond this many, the older half of the changes is written back. */
 const MAX_CHANGES = 1024;
@@ -17,7 +18,6 @@ export interface Binding {
 }
 
 interface NameChange {
-  /** Counts up from 0. */
   readonly number: number;
   /** Such as `rename /a to /b`. */
   readonly text: string;
@@ -28,29 +28,30 @@ interface NameChange {
 
 /** The unsynced changes of one disk's directories. */
 export class Names {
+  /** The mark behind the latest change that the device has. */
+  storedMark = 0;
   #changes: NameChange[] = [];
-  #count = 0;
 
-  /** Stands for the changes so far. */
-  get mark(): number {
-    return this.#count;
+  /** The number of the oldest change that the device lacks. */
+  get firstUnsynced(): number {
+    return this.#changes[0]?.number ?? Infinity;
   }
 
-  /** The changes that a power loss can undo, in words. */
-  get unsynced(): string[] {
-    return this.#changes.map(({ text }) => text);
+  /** The unsynced changes from a mark on, in words. */
+  unsyncedSince(mark: number): string[] {
+    return this.#changes.filter(({ number }) => number >= mark).map(({ text }) => text);
   }
 
   add(text: string, bindings: readonly Binding[]): void {
     const keys = bindings.flatMap(({ directory, before, after }) =>
       [directory.inode.ino, before, after].filter((key) => key !== undefined),
     );
-    const count = this.#changes.push({ number: this.#count++, text, bindings, keys });
+    const count = this.#changes.push({ number: nextNumber(), text, bindings, keys });
     if (count > MAX_CHANGES) this.#store((_, index) => index < count >> 1);
   }
 
   /**
-   * Makes changes before a {@link mark} durable.
+   * Makes changes before a mark durable.
    *
    * @param directory - only those of its entries and of its own name; by default all
    */
@@ -61,8 +62,8 @@ export class Names {
     this.#store((change) => change.number < mark && concerns(change));
   }
 
-  /** Keeps some of the changes. Returns the others, in words. */
-  losePower(random: Random): string[] {
+  /** Writes the changes that are to survive a power loss. */
+  keepSome(random: Random): void {
     const all = this.#changes.length;
     const some = all - Math.floor(random.scale(1, all + 1));
     this.#store(
@@ -76,7 +77,11 @@ export class Names {
         () => random.chance(0.5),
       ]),
     );
-    const lost = this.unsynced;
+  }
+
+  /** Drops the unsynced changes, and returns them in words. */
+  undo(): string[] {
+    const lost = this.unsyncedSince(0);
     this.#changes = [];
     return lost;
   }
@@ -109,7 +114,8 @@ export class Names {
       // Otherwise a directory could be removed with files in it, or moved into itself.
       needsAll ||= bindings.some(({ before }) => before?.inode.type === 'directory');
     }
-    for (const { bindings } of [...stored].reverse()) {
+    for (const { number, bindings } of [...stored].reverse()) {
+      this.storedMark = Math.max(this.storedMark, number + 1);
       for (const binding of bindings) bind(binding.directory.storedNames, binding);
     }
     this.#changes = this.#changes.filter((change) => !stored.has(change));

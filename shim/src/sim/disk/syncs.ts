@@ -5,6 +5,7 @@ import type { PageRange } from './contents.ts';
 import type { DiskFaults, SyncFailure } from './faults.ts';
 import type { FileSystem } from './file-system.ts';
 import type { FileNode } from './node.ts';
+import { currentMark } from './order.ts';
 
 /** What the parts of a disk that is mounted for one life share. */
 export interface MountParts {
@@ -39,24 +40,28 @@ export class OpenFile implements Syncable {
     this.#reportedErrors = node.data.errors;
   }
 
-  sync(): Promise<void> {
+  sync(isDataOnly?: boolean): Promise<void> {
     const { life } = this.#parts;
     const range = takeSyncRange(life.host);
     if (range === undefined) life.ondiskcall?.('sync');
-    return this.#sync(range);
+    return this.#sync(range, isDataOnly);
   }
 
-  #sync(range: PageRange | undefined): Promise<void> {
+  #sync(range: PageRange | undefined, isDataOnly = false): Promise<void> {
     const { life, fileSystem, faults } = this.#parts;
     const node = this.#node;
     const path = fileSystem.pathOf(node);
     const failure = faults.syncFailure(path);
     if (failure === undefined) life.diskErrors.succeeded('sync', path);
     const isDirectory = node.inode.type === 'directory';
-    const { mark } = isDirectory ? fileSystem.names : node.data;
+    // An fsync does not cover what is written while it waits.
+    const mark = currentMark();
+    const commits = fileSystem.journal?.isCommittedBy(node, isDataOnly) === true;
     const reported = this.#reportedErrors;
     const what = range ? `${path} from ${range.begin} to ${range.end}` : path;
     return runSync(this.#parts, what, () => {
+      // A file whose write-back fails still gets its size.
+      if (commits && (failure === undefined || !isDirectory)) fileSystem.journal?.commit(mark);
       if (failure !== undefined) this.#fail(mark, range, failure);
       else if (isDirectory) fileSystem.names.writeBack(mark, node);
       else fileSystem.writeBack(node, mark, range);

@@ -5,6 +5,7 @@
 import type { Random } from '../random.ts';
 import { forEachUnit, writesByUnit, type Change } from './change.ts';
 import { PAGE_SIZE, pageEnd, type Contents } from './contents.ts';
+import type { LossRule } from './losses.ts';
 
 /** The device writes this many bytes atomically. */
 export const SECTOR_SIZE = 512;
@@ -13,10 +14,12 @@ export const SECTOR_SIZE = 512;
 type Progress = (sector: number) => number;
 
 /** One of the possible outcomes. */
-interface Outcome {
+export interface Outcome {
   readonly progress: Progress;
   /** The index of the first change that has not reached the inode, which has the size. */
   readonly sizeProgress: number;
+  /** The size, which can include a part of that change. */
+  readonly size: number;
 }
 
 /** A file after a power loss. */
@@ -25,18 +28,34 @@ export interface TornFile {
   /** How many sectors had unsynced writes, and how many of them lack one. */
   readonly sectors: number;
   readonly lostSectors: number;
+  /** The rules that allow the loss of a byte, and another size. */
+  readonly ruleAt: (offset: number) => LossRule;
+  readonly sizeRule: LossRule;
 }
 
-/**
- * @param stored - the contents before the changes; not modified
- * @param changes - at least one
- */
-export function tearFile(stored: Contents, changes: readonly Change[], random: Random): TornFile {
-  const { progress, sizeProgress } = chooseOutcome(changes, random);
+/** Chooses what survives of the changes to a file that had this size before them. */
+export function chooseOutcome(
+  storedSize: number,
+  changes: readonly Change[],
+  random: Random,
+): Outcome {
+  if (changes.length === 0) return { progress: () => 0, sizeProgress: 0, size: storedSize };
+  const { progress, sizeProgress } = chooseProgress(changes, random);
+  let size = changes[sizeProgress - 1]?.size ?? storedSize;
+  const next = changes[sizeProgress];
+  if (next?.bytes !== undefined && random.chance(0.5)) size = growPartly(size, next.size, random);
+  return { progress, sizeProgress, size };
+}
+
+/** @param stored - the contents before the changes; not modified */
+export function tearFile(
+  stored: Contents,
+  changes: readonly Change[],
+  { progress, sizeProgress, size }: Outcome,
+): TornFile {
   const contents = stored.copy();
   const written = new Set<number>();
   const lost = new Set<number>();
-  let { size } = stored;
   // What is written behind a truncation goes to new blocks, which the old inode does not have.
   let reachable = Infinity;
   for (const [index, change] of changes.entries()) {
@@ -51,13 +70,16 @@ export function tearFile(stored: Contents, changes: readonly Change[], random: R
     } else {
       reachable = Math.min(reachable, pageEnd(change.size));
     }
-    if (index < sizeProgress) size = change.size;
   }
-  const next = changes[sizeProgress];
-  if (next?.bytes !== undefined && random.chance(0.5)) size = growPartly(size, next.size, random);
   contents.resize(size);
   for (const sector of written) if (sector * SECTOR_SIZE >= size) lost.add(sector);
-  return { contents, sectors: written.size, lostSectors: lost.size };
+  return {
+    contents,
+    sectors: written.size,
+    lostSectors: lost.size,
+    ruleAt: () => 'unsynced-data',
+    sizeRule: 'unsynced-size',
+  };
 }
 
 /** A size at which the write-back of an append can stand: the end of a sector. */
@@ -71,7 +93,7 @@ function growPartly(from: number, to: number, random: Random): number {
  * Independent choices for all sectors would hardly ever keep one file and lose another, or lose a
  * single sector. Those outcomes expose most bugs, so they are chosen directly.
  */
-function chooseOutcome(changes: readonly Change[], random: Random): Outcome {
+function chooseProgress(changes: readonly Change[], random: Random): Omit<Outcome, 'size'> {
   const all = changes.length;
   // The latest changes are the likeliest to matter.
   const some = all - Math.floor(random.scale(1, all + 1));

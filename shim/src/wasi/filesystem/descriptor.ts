@@ -142,7 +142,7 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
   }
 
   syncData(): void | Promise<void> {
-    return this.#pass(() => this.#own.sync());
+    return this.#pass(() => this.#own.sync(true));
   }
 
   override advise(offset: number, length: number): void {

@@ -1,0 +1,103 @@
+/** What ext4 leaves of a file's unsynced changes. README.md gives the source of each rule. */
+import { forEachUnit, writesByUnit, type Change, type Numbered } from './change.ts';
+import { PAGE_SIZE, pageEnd, type Contents } from './contents.ts';
+import type { FileMarks } from './journal.ts';
+import type { LossRule } from './losses.ts';
+import { countBefore } from './order.ts';
+import { SECTOR_SIZE, type Outcome, type TornFile } from './torn-file.ts';
+
+/**
+ * Returns the state that ext4 allows and that is nearest to an outcome of the strict model.
+ *
+ * @param stored - the contents before the changes; not modified
+ */
+export function tearExt4File(
+  stored: Contents,
+  changes: readonly Numbered<Change>[],
+  wanted: Outcome,
+  marks: FileMarks,
+): TornFile {
+  const committed = countBefore(changes, marks.committed);
+  const written = countBefore(changes, marks.written);
+  const ordered = orderedPages(stored, changes.slice(0, committed), wanted, marks);
+  const contents = stored.copy();
+  const [sectors, lost] = [new Set<number>(), new Set<number>()];
+  let [size, cachedSize] = [stored.size, stored.size];
+  // The blocks behind an uncommitted truncation keep their old contents.
+  let truncatedAt = Infinity;
+  for (const [index, change] of changes.entries()) {
+    if (change.bytes !== undefined) {
+      forEachUnit(change, SECTOR_SIZE, (sector, offset, part) => {
+        const [page, end] = [Math.floor(offset / PAGE_SIZE), offset + part.length];
+        const isOrdered = !change.isZeroing && index < Math.max(written, ordered.get(page) ?? 0);
+        const isInPlace = contents.hasBlock(page) && offset < pageEnd(truncatedAt);
+        // An append within the last block journals the size at once, and does not wait for the data.
+        const growsInPlace = isInPlace && index < committed && end > cachedSize;
+        if (isOrdered || growsInPlace) size = Math.max(size, end);
+        sectors.add(sector);
+        if (isOrdered || (isInPlace && index < wanted.progress(sector)))
+          contents.write(offset, part);
+        else lost.add(sector);
+      });
+    } else if (index < committed) {
+      contents.resize((size = change.size));
+    } else {
+      truncatedAt = Math.min(truncatedAt, change.size);
+    }
+    cachedSize = change.size;
+  }
+  contents.resize(size);
+  for (const sector of sectors) if (sector * SECTOR_SIZE >= size) lost.add(sector);
+  const ruleAt = (offset: number): LossRule => {
+    if (offset >= truncatedAt) return 'ext4-journal';
+    if (!contents.hasBlock(Math.floor(offset / PAGE_SIZE))) return 'ext4-delayed-allocation';
+    if (offset >= size) return 'ext4-journal';
+    return offset < stored.size ? 'ext4-overwrite' : 'ext4-last-block';
+  };
+  const sizeRule = truncatedAt === Infinity ? ruleAt(size) : 'ext4-journal';
+  return { contents, sectors: sectors.size, lostSectors: lost.size, ruleAt, sizeRule };
+}
+
+/**
+ * For each page that the last commit has waited for, the index of the first change that it may lack. One
+ * write-back has covered the whole file, and a later one has got to some page.
+ *
+ * @param changes - those before the commit
+ */
+function orderedPages(
+  stored: Contents,
+  changes: readonly Numbered<Change>[],
+  { progress, sizeProgress, size }: Outcome,
+  { allocated }: FileMarks,
+): Map<number, number> {
+  const leastSize = changes.reduce((least, change) => Math.min(least, change.size), stored.size);
+  const isOverwritten = (page: number): boolean =>
+    stored.hasBlock(page) && (page + 1) * PAGE_SIZE <= leastSize;
+  // The pages that lack a write in the wanted outcome.
+  const lacking = new Set<number>();
+  let whole = Math.min(sizeProgress, changes.length);
+  const partial = Math.min(sizeProgress + 1, changes.length);
+  for (const [index, change] of changes.slice(0, partial).entries()) {
+    if (change.bytes === undefined) continue;
+    forEachUnit(change, SECTOR_SIZE, (sector, offset, { length }) => {
+      const page = Math.floor(offset / PAGE_SIZE);
+      const isKept = index < progress(sector) && (index < sizeProgress || offset + length <= size);
+      if (isKept || isOverwritten(page)) return;
+      lacking.add(page);
+      whole = Math.min(whole, index);
+    });
+  }
+  whole = Math.max(whole, countBefore(changes, allocated));
+  const stop = [...lacking].reduce((least, page) => Math.min(least, page), Infinity);
+  const ordered = new Map<number, number>();
+  for (const page of writesByUnit(changes, PAGE_SIZE).keys()) {
+    if (!isOverwritten(page)) ordered.set(page, page < stop ? Math.max(whole, partial) : whole);
+  }
+  // The commit of a truncation waits for the block whose rest it has zeroed.
+  for (const [index, change] of changes.entries()) {
+    if (change.bytes === undefined || !change.isZeroing) continue;
+    const page = Math.floor(change.offset / PAGE_SIZE);
+    ordered.set(page, Math.max(index, ordered.get(page) ?? 0));
+  }
+  return ordered;
+}

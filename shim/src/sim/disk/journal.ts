@@ -1,0 +1,149 @@
+/**
+ * What ext4 has made durable beyond the strict model. It only keeps marks, which a power loss then
+ * respects. README.md gives the source of each rule.
+ */
+import type { Binding } from './names.ts';
+import type { FileNode } from './node.ts';
+import { currentMark, nextNumber } from './order.ts';
+
+/** The default of the mount option `commit`. */
+const COMMIT_MS = 5000;
+
+/** The defaults of `dirty_expire_centisecs` and `dirty_writeback_centisecs`, added up. */
+const WRITE_BACK_MS = 35_000;
+
+/** The marks before which a file's changes have got somewhere. */
+export interface FileMarks {
+  /** The data is on the device. */
+  readonly written: number;
+  /** The data has blocks, and the journal has committed them. */
+  readonly allocated: number;
+  /** The journal is committed. */
+  readonly committed: number;
+}
+
+interface InodeState {
+  /** The numbers of its creation and of its latest change. */
+  created: number;
+  changed: number;
+  written: number;
+  /** When ext4 has allocated its delayed blocks without a sync. */
+  allocations: number[];
+}
+
+/** The journal of one disk, until a power loss. It is told of each change just before that happens. */
+export class Journal {
+  readonly #now: () => number;
+  readonly #inodes = new WeakMap<FileNode, InodeState>();
+  /** When each file became dirty, the oldest first. */
+  readonly #dirtySinceMs = new Map<FileNode, number>();
+  /** The files that have been truncated to nothing, and not closed since. */
+  readonly #emptied = new Set<FileNode>();
+  #committed = 0;
+  /** The number of the latest change. */
+  #latest = 0;
+  /** When the running transaction began. */
+  #runningSinceMs = Infinity;
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  /** The mark before which all metadata is durable. */
+  get committed(): number {
+    this.#runTimers();
+    return this.#committed;
+  }
+
+  /** A file's marks if the last commit was at `committed`. */
+  marksOf(file: FileNode, committed: number): FileMarks {
+    const { written, allocations } = this.#stateOf(file);
+    const allocated = Math.max(written, allocations.findLast((each) => each < committed) ?? 0);
+    return { written, allocated, committed };
+  }
+
+  commit(mark: number): void {
+    this.#committed = Math.max(this.#committed, mark);
+    if (mark > this.#latest) this.#runningSinceMs = Infinity;
+  }
+
+  /** Any change of an inode, if only of its times. */
+  touch(node: FileNode): void {
+    this.#runTimers();
+    this.#runningSinceMs = Math.min(this.#runningSinceMs, this.#now());
+    this.#stateOf(node).changed = this.#latest = nextNumber();
+  }
+
+  create(node: FileNode): void {
+    this.touch(node);
+    this.#stateOf(node).created = nextNumber();
+  }
+
+  write(file: FileNode): void {
+    this.touch(file);
+    if (file.data.isClean) this.#dirtySinceMs.delete(file);
+    if (!this.#dirtySinceMs.has(file)) this.#dirtySinceMs.set(file, this.#now());
+  }
+
+  truncate(file: FileNode, size: number): void {
+    this.write(file);
+    if (size === 0) this.#emptied.add(file);
+    // ext4 journals this size too, but the file has no change that could stand for it.
+    else if (size === file.data.contents.size) this.#allocate(file);
+  }
+
+  /** `auto_da_alloc` covers a rename only if that replaces a file. */
+  changeNames(call: string, bindings: readonly Binding[]): void {
+    for (const { before, after } of bindings) {
+      if (before) this.touch(before);
+      if (after) this.touch(after);
+      if (call === 'rename' && before && after) this.#allocate(after);
+      if (before?.inode.freed === true) this.#dirtySinceMs.delete(before);
+    }
+  }
+
+  /** `auto_da_alloc` also covers the first close after a truncation to nothing. */
+  close(file: FileNode): void {
+    if (this.#emptied.delete(file)) this.#allocate(file);
+    if (file.inode.freed) this.#dirtySinceMs.delete(file);
+  }
+
+  /** The end of a process closes its files. */
+  closeAll(): void {
+    for (const file of this.#emptied) this.close(file);
+  }
+
+  /** Whether a sync that begins now has to wait for a commit. */
+  isCommittedBy(node: FileNode, isDataOnly: boolean): boolean {
+    if (node.inode.type === 'directory' || node.data.metadataMark() !== 0) return true;
+    const { created, changed } = this.#stateOf(node);
+    return (isDataOnly ? created : changed) >= this.committed;
+  }
+
+  #allocate(file: FileNode): void {
+    this.touch(file);
+    const { allocations } = this.#stateOf(file);
+    while ((allocations[1] ?? Infinity) < this.#committed) allocations.shift();
+    allocations.push(nextNumber());
+  }
+
+  /** Each change calls this first, so a timer that has expired covers all changes so far. */
+  #runTimers(): void {
+    const now = this.#now();
+    if (now - this.#runningSinceMs >= COMMIT_MS) this.commit(currentMark());
+    for (const [file, sinceMs] of this.#dirtySinceMs) {
+      if (now - sinceMs < WRITE_BACK_MS) break;
+      this.#dirtySinceMs.delete(file);
+      this.#stateOf(file).written = currentMark();
+      if (file.data.metadataMark() !== 0) this.commit(currentMark());
+    }
+  }
+
+  #stateOf(node: FileNode): InodeState {
+    let state = this.#inodes.get(node);
+    if (state === undefined) {
+      this.#inodes.set(node, (state = { created: -1, changed: -1, written: 0, allocations: [] }));
+    }
+    return state;
+  }
+}
