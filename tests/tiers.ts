@@ -119,7 +119,7 @@ export const tiers: Record<string, Part[]> = {
     node('examples', 'examples/stack/*', { ports: variants(1, ['redis', 'nginx']), seconds: 40 }),
     ...withLong(
       node('sim', 'tests/sim/*', { seconds: 10 }),
-      'tests/sim/{failures,model,native,protocols,raftd,rust}',
+      'tests/sim/{compiled-workloads,failures,model,native,protocols,raftd,rust}',
       {
         setup: ['rust', 'strace'],
       },
@@ -151,7 +151,7 @@ export const tiers: Record<string, Part[]> = {
         ports: variants(0, ['zlib']),
         package: 'backtab',
       }),
-      'tests/languages/rust/{abi,analyzer,tools,watch}',
+      'tests/languages/rust/{abi,analyzer,tools,watch,workload}',
     ),
     node('rust-upstream', 'tests/languages/rust/upstream/*', {
       releaseOnly: true,

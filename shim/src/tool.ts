@@ -83,7 +83,7 @@ export type { Landmark } from './sim/native/landmarks.ts';
 export { defaultFaults, MOST_PROCESSORS } from './sim/options.ts';
 export { Remarks } from './sim/remarks.ts';
 export { counted } from './sim/report.ts';
-export { hasFailed } from './sim/result.ts';
+export { faultKindsOf, hasFailed } from './sim/result.ts';
 export { investigate, search, type RunRequest } from './sim/search.ts';
 export { Watchdog } from './sim/watchdog.ts';
 

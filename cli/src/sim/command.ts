@@ -19,6 +19,7 @@ import {
 import {
   counted,
   defaultFaults,
+  faultKindsOf,
   formatDuration,
   hasFailed,
   investigate,
@@ -470,7 +471,7 @@ class SimCommand {
 
 /** One run as a search of one seed. Most seeds leave some faults out, so that is not worth a remark. */
 function asSearch(run: RunResult, finding: Finding | undefined): SearchResult {
-  const kinds = [...Map.groupBy(run.faults, ({ kind }) => kind)];
+  const kinds = [...Map.groupBy(faultKindsOf(run), (kind) => kind)];
   return {
     ...{ runs: 1, timeMs: run.timeMs, failedSeeds: finding ? [run.seed] : [] },
     ...(finding && { finding }),

@@ -1,7 +1,8 @@
 import { formatDuration } from './duration.ts';
 import type { Machine } from './machine.ts';
 import { cutBetween } from './network/faults.ts';
-import { ProgramNode, type Crash } from './node.ts';
+import { formatLosses, ProgramNode, type Crash } from './node.ts';
+import type { ScriptedFault } from './result.ts';
 import type { Run } from './run.ts';
 
 /**
@@ -29,21 +30,46 @@ export interface ExplicitFaults {
   heal(): void;
 }
 
+/** What a report says at the end of each lasting fault. */
+const endings = {
+  kill: 'started again',
+  power: 'started again',
+  partition: 'the partition ends',
+  delay: 'the delay ends',
+  'clock-jump': 'the clock is set right',
+};
+
+/** What ends each lasting fault of a run, whichever workload has injected it. */
+const lastingFaults = new WeakMap<Run, Set<() => void>>();
+
 /** Creates the faults of a run's workload. They are part of it, so shrinking leaves them in. */
 export function explicitFaults(run: Run): ExplicitFaults {
   const { network } = run;
-  const lasting = new Set<() => void>();
+  const lasting = lastingFaults.get(run) ?? new Set();
+  lastingFaults.set(run, lasting);
   const named = (name: string): Machine => {
     const machine = network.machines.find((each) => each.name === name);
     if (machine !== undefined) return machine;
     const names = network.machines.map((each) => each.name).join(', ');
     throw new TypeError(`no node is named "${name}"; the nodes are ${names}`);
   };
-  const inject = (node: Machine, text: string, begin: () => () => void): (() => void) => {
+  const list = (node: Machine, kind: string, text: string): ScriptedFault => {
+    const fault = { node: node.name, kind, timeMs: run.now(), text };
+    if (!run.isOver) run.scriptedFaults.push(fault);
+    return fault;
+  };
+  const inject = (
+    node: Machine,
+    kind: keyof typeof endings,
+    text: string,
+    begin: (fault: ScriptedFault) => () => void,
+  ): (() => void) => {
     node.record('fault', text);
-    const undo = begin();
+    const undo = begin(list(node, kind, text));
     const end = (): void => {
-      if (lasting.delete(end)) undo();
+      if (!lasting.delete(end)) return;
+      list(node, 'end', endings[kind]);
+      undo();
     };
     lasting.add(end);
     return end;
@@ -53,7 +79,12 @@ export function explicitFaults(run: Run): ExplicitFaults {
     if (!(node instanceof ProgramNode) || node.isWorkload) {
       throw new TypeError(`"${name}" is a workload, and a workload is never killed`);
     }
-    return inject(node, text, () => node.crash(kind, node.random('explicit crashes')));
+    return inject(node, kind, text, (fault) =>
+      node.crash(kind, node.random('explicit crashes'), (losses) => {
+        if (run.isObserved && losses.length > 0)
+          Object.assign(fault, { detail: formatLosses(losses) });
+      }),
+    );
   };
   return {
     kill: (node) => crash(node, 'kill', 'killed'),
@@ -65,23 +96,25 @@ export function explicitFaults(run: Run): ExplicitFaults {
       const text = oneWay
         ? `one-way partition from ${from} to ${to}`
         : `partition between ${from} and ${to}`;
-      return inject(near[0], text, () => cutBetween(network, near, far, !oneWay));
+      return inject(near[0], 'partition', text, () => cutBetween(network, near, far, !oneWay));
     },
     delay(from, to, delayMs, jitterMs = 0) {
       checkTimes(delayMs, jitterMs);
       const link = network.link(named(from), named(to));
       const text = `messages to ${to} take ${formatDuration(delayMs)} longer`;
-      return inject(link.from, text, () => link.congest({ delayMs, jitterMs }));
+      return inject(link.from, 'delay', text, () => link.congest({ delayMs, jitterMs }));
     },
     reset(name, other) {
       const [node, peer] = [named(name), other === undefined ? undefined : named(other)];
-      node.record('fault', `the connections${peer ? ` to ${peer.name}` : ''} are reset`);
+      const text = `the connections${peer ? ` to ${peer.name}` : ''} are reset`;
+      node.record('fault', text);
+      list(node, 'reset', text);
       network.reset(node, peer);
     },
     moveClock(name, ms) {
       checkTimes(Math.abs(ms));
       const node = named(name);
-      return inject(node, `the clock jumps by ${formatDuration(ms)}`, () => {
+      return inject(node, 'clock-jump', `the clock jumps by ${formatDuration(ms)}`, () => {
         node.moveClock(ms);
         return () => node.moveClock(-ms);
       });

@@ -76,6 +76,12 @@ export interface SimNode {
   record(type: string, text: string, bytes?: Uint8Array): void;
 }
 
+/** A file of the simulator that a program has opened for writing. */
+export interface OpenFile {
+  readonly take: (bytes: Uint8Array) => void;
+  readonly close: () => void;
+}
+
 /** A node from one start to its exit or crash. */
 export interface Life {
   readonly node: SimNode;
@@ -91,6 +97,8 @@ export interface Life {
   readonly env: Record<string, string>;
   /** Further mounts, to which {@link Model.start} may add. */
   readonly mounts: Mounted[];
+  /** A file beside that of the assertions, which {@link Model.start} may set. */
+  extraFile?: { readonly name: string; open(): OpenFile };
   /**
    * Offers a moment for `kill` and `power`, such as before a `write` or after a `sync`.
    *

@@ -529,7 +529,7 @@ export class ProgramNode extends Machine {
 }
 
 /** The lines below a power loss in a report. */
-function formatLosses(losses: readonly string[]): string {
+export function formatLosses(losses: readonly string[]): string {
   const more = losses.length - MOST_LOSSES;
   const lines = more > 1 ? [...losses.slice(0, MOST_LOSSES), `… and ${more} more losses`] : losses;
   return lines.map((line) => FAULT_INDENT + line).join('\n');

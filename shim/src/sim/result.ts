@@ -134,6 +134,12 @@ export function hasFailed(result: RunResult): result is FailedRun {
   return result.failure !== undefined;
 }
 
+/** The kind of each fault of a run, with `scripted-` before those that a workload has injected. */
+export function faultKindsOf({ faults, scriptedFaults = [] }: RunResult): string[] {
+  const scripted = scriptedFaults.flatMap(({ kind }) => (kind === 'end' ? [] : `scripted-${kind}`));
+  return [...faults.map(({ kind }) => kind), ...scripted];
+}
+
 /** Something that happened in a run. */
 export interface SimEvent {
   /** The step in which it happened, from 1. */

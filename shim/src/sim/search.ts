@@ -4,7 +4,13 @@ import { tryExt4, type Ext4Verdict } from './disk/verdict.ts';
 import { realHost } from './engine.ts';
 import type { CodeCoverage } from './profiles.ts';
 import { Remarks, type RepeatedCrash, type RepeatedRestart } from './remarks.ts';
-import { hasFailed, type FailedRun, type FaultPlace, type RunResult } from './result.ts';
+import {
+  faultKindsOf,
+  hasFailed,
+  type FailedRun,
+  type FaultPlace,
+  type RunResult,
+} from './result.ts';
 import { shrink } from './shrink.ts';
 
 /** One run to make. */
@@ -72,7 +78,7 @@ export interface SearchResult {
   readonly runs: number;
   /** The sum of their virtual times, in milliseconds. */
   readonly timeMs: number;
-  /** How many faults of each kind they have injected. */
+  /** How many faults of each kind they have injected. Those of workloads have kinds such as `scripted-kill`. */
   readonly faultCounts: Readonly<Record<string, number>>;
   /** The seeds that have failed, in ascending order. */
   readonly failedSeeds: readonly number[];
@@ -143,7 +149,7 @@ export async function search(
       done++;
       remarks.add(result);
       timeMs += result.timeMs;
-      for (const { kind } of result.faults) faultCounts[kind] = (faultCounts[kind] ?? 0) + 1;
+      for (const kind of faultKindsOf(result)) faultCounts[kind] = (faultCounts[kind] ?? 0) + 1;
       for (const [message, held] of result.coverage) {
         coverage.set(message, held || coverage.get(message) === true);
       }

@@ -142,7 +142,8 @@ function latest(events: readonly SimEvent[]): SimEvent[] {
 
 /** Gives faults their details, and adds the failure as the last event. */
 function withResult(events: readonly SimEvent[], result: RunResult): SimEvent[] {
-  const { faults, failure, steps: step, timeMs } = result;
+  const { failure, steps: step, timeMs } = result;
+  const faults = [...result.faults, ...(result.scriptedFaults ?? [])];
   const detailed = events.map((event) => {
     if (event.type !== 'fault') return event;
     const fault = faults.find((each) => each.timeMs === event.timeMs && each.text === event.text);

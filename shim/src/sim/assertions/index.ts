@@ -1,10 +1,10 @@
 /** Takes the assertions of programs, from a file that no fault can reach. */
 import { Trap } from '../../abi/errors.ts';
-import type { Descriptor } from '../../generated/filesystem.ts';
+import { DescriptorFlags, type Descriptor } from '../../generated/filesystem.ts';
 import { openDevices } from '../../wasi/filesystem/devices.ts';
 import type { Volume } from '../../worker/mounts.ts';
 import { MOST_INSTANCES } from '../evidence/index.ts';
-import type { Life, Model, SimRun } from '../model.ts';
+import type { Life, Model, OpenFile, SimRun } from '../model.ts';
 import { judge } from './assertion.ts';
 import { unflushedStreams, type KnownPrograms } from './file-streams.ts';
 import { LineReader, type LineListener } from './lines.ts';
@@ -46,7 +46,7 @@ export function assertionsModel(run: SimRun): Model {
 /** The file of one life. */
 class AssertionFile {
   readonly directory: Volume = {
-    openRoot: () => this.#openRoot(),
+    openRoot: () => this.#counted(this.#openRoot()),
     targetOf: () => undefined,
     write(path) {
       throw new Error(`${DIRECTORY}${path} belongs to the simulator; put the file elsewhere`);
@@ -83,11 +83,23 @@ class AssertionFile {
     return streams.length === 0 && this.#descriptors > 0 && !reader.isLineByLine;
   }
 
-  #openRoot(): Descriptor {
-    const take = (bytes: Uint8Array): void => this.#reader?.write(bytes);
-    return this.#counted(
-      openDevices(this.#life.host, MOUNT_ID, [{ name: FILE, fill: undefined, take }]),
-    );
+  /** @param takeExtra - gets what is written to the life's extra file */
+  #openRoot(takeExtra: OpenFile['take'] = () => undefined): Descriptor {
+    const { host, extraFile } = this.#life;
+    return openDevices(host, MOUNT_ID, [
+      { name: FILE, fill: undefined, take: (bytes) => this.#reader?.write(bytes) },
+      ...(extraFile ? [{ name: extraFile.name, fill: undefined, take: takeExtra }] : []),
+    ]);
+  }
+
+  /** Undefined if the path names another file than the extra one. */
+  #openExtra(...args: Parameters<Descriptor['openAt']>): Descriptor | undefined {
+    const [{ extraFile }, [, path, , flags]] = [this.#life, args];
+    if (path.replace(/.*\//, '') !== extraFile?.name) return undefined;
+    // cast: a device opens immediately.
+    const descriptor = this.#openRoot((bytes) => file?.take(bytes)).openAt(...args) as Descriptor;
+    const file = (flags & DescriptorFlags.write) === 0 ? undefined : extraFile.open();
+    return Object.assign(descriptor, { [Symbol.dispose]: () => file?.close() });
   }
 
   /** Counts the open descriptors of the file, among this one and those that it opens. */
@@ -97,8 +109,9 @@ class AssertionFile {
     this.#descriptors += count;
     if (count > 0) this.#reader ??= this.#createReader();
     return Object.assign(descriptor, {
-      // cast: a device opens immediately.
-      openAt: (...args: Parameters<typeof openAt>) => this.#counted(openAt(...args) as Descriptor),
+      openAt: (...args: Parameters<typeof openAt>) =>
+        // cast: a device opens immediately.
+        this.#openExtra(...args) ?? this.#counted(openAt(...args) as Descriptor),
       [Symbol.dispose]: () => (this.#descriptors -= count),
     });
   }
