@@ -24,8 +24,8 @@ test('the failure opens in LLDB, and the workload refuses to run without the sim
     ['b backtab_ok_get'],
     ['continue', 'node="store"'],
     ['continue', 'backtab_ok_get(client=1'],
-    ['continue'],
-    ['continue'],
+    ['continue', 'stop reason = the history is not linearizable'],
+    ['continue', 'exited with status = 1'],
   ]);
   const outside = await start(['run', '--runtime', 'node', workload]).result;
   assert.notEqual(outside.status, 0);

@@ -5,7 +5,13 @@ import { excerpt } from './excerpt.ts';
 import { incidentSections, restartRemarks } from './incidents.ts';
 import { fit, wrap, type Section } from './layout.ts';
 import { isLibraryFrame } from './library-frames.ts';
-import type { FailedRun, Failure, Fault, RunResult } from './result.ts';
+import {
+  faultKindsOf,
+  type FailedRun,
+  type Failure,
+  type Fault,
+  type RunResult,
+} from './result.ts';
 import type { Finding, SearchResult } from './search.ts';
 import { SOURCE_LINE } from './stacks.ts';
 
@@ -21,9 +27,10 @@ export function counted(count: number, noun: string): string {
 }
 
 /** One line about a run, which ends with its hash. */
-export function formatSummary({ seed, failure, timeMs, steps, faults, hash }: RunResult): string {
+export function formatSummary(run: RunResult): string {
+  const { seed, failure, timeMs, steps, hash } = run;
   const verdict = failure === undefined ? 'passed' : 'failed';
-  const work = `${counted(steps, 'step')}, ${counted(faults.length, 'fault')}`;
+  const work = `${counted(steps, 'step')}, ${counted(faultKindsOf(run).length, 'fault')}`;
   return `seed ${seed} ${verdict} after ${formatDuration(timeMs)} of virtual time, ${work}, hash ${hash}`;
 }
 
@@ -41,7 +48,7 @@ export function formatReport(
   const total = original.faults.length;
   const heading =
     faults.length === 0
-      ? 'It needs no fault.'
+      ? `It needs no fault${shrunk.scriptedFaults ? ' from the seed' : ''}.`
       : `Faults${faults.length < total ? ` (shrunk from ${total} to ${faults.length})` : ''}:`;
   const sections = [
     { text: formatHeadline(shrunk), weight: 2, head: 0.5 },

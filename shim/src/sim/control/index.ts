@@ -7,6 +7,7 @@ import { Trap } from '../../abi/errors.ts';
 import { messageOf } from '../../thrown.ts';
 import type { Life, Model, OpenFile, SimNode } from '../model.ts';
 import type { Run } from '../run.ts';
+import { Watchdog } from '../watchdog.ts';
 import { Requests } from './requests.ts';
 import { byteString, readable } from './words.ts';
 
@@ -66,10 +67,14 @@ export class Control implements Model {
     if (history.operations.every(({ output }) => output === undefined)) {
       this.#run.noteUntested('linearizability: no get or cas was completed with ok');
     }
+    // The exiting program is still on the stack, and a long check would pass for a loop in it.
+    const resume = this.#run.setup.watchdogMs === Infinity ? undefined : Watchdog.get()?.suspend();
     try {
       history.check();
     } catch (error) {
       this.#run.fail(recorder.node, readable(messageOf(error)));
+    } finally {
+      resume?.();
     }
   }
 
