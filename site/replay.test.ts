@@ -70,6 +70,23 @@ test('the page opens with a sample failure and its source, which a file replaces
   assert.equal(await page.$('#sample:not([hidden])'), null);
 });
 
+test('a JavaScript workload is replayed from its recording, in a lane of its own', async () => {
+  const sim = await simulation({
+    nodes: counting('correct').slice(0, 1),
+    async workload(world) {
+      await world.waitForListener('server', 7);
+      const connection = await world.connect('server', 7);
+      world.faults.powerOff('server')();
+      await connection.read(1);
+    },
+  });
+  const { shrunk } = (await sim.search({ seeds: 1 })).finding ?? assert.fail();
+  await open();
+  await choose('workload.json', await sim.failureFile(shrunk));
+  await partShows('verdict', `the hash is ${shrunk.hash} again`);
+  await shows(page, '[name="node"]', 'workload');
+});
+
 test('a file is replayed with its hash, and each step has its own disk and system calls', async () => {
   await open();
   // Tools such as `jq -S` move the key `format` behind the programs.

@@ -55,7 +55,8 @@ test('every option of run and sim is known', () => {
     .commands.filter((command) => ['run', 'sim'].includes(command.name()))
     .flatMap(({ options }) => options)
     .filter(
-      ({ long = '', hidden }) => !hidden && !/^--(profile|jobs|keep-going|test|build)$/.test(long),
+      ({ long = '', hidden }) =>
+        !hidden && !/^--(profile|jobs|keep-going|test|workload|build)$/.test(long),
     )
     .map(({ long = '', required }) => (required && long !== '--trace' ? `${long}=` : long));
   assert.deepEqual([...runnerOptions, ...watchOptions].sort(), [...new Set(all)].sort());

@@ -39,8 +39,15 @@ const filter = (options: Options, keeps: (key: string) => boolean): Options =>
   Object.fromEntries(Object.entries(options).filter(([key]) => keeps(key)));
 
 /** @throws ToolError with the line of what cannot be simulated */
-export async function simulationOf(path: string, bytes: Uint8Array): Promise<SimulationOptions> {
-  const { file, plan, packages } = await loadCluster(path, { bytes, check });
+export async function simulationOf(
+  path: string,
+  bytes: Uint8Array,
+  hasWorkload: boolean,
+): Promise<SimulationOptions> {
+  const { file, plan, packages } = await loadCluster(path, {
+    bytes,
+    check: (cluster, json) => check(cluster, json, hasWorkload),
+  });
   const servers = plan.nodes.filter(({ server }) => server);
   const addresses = new Map<string, ServerAddress | undefined>(
     servers.map(({ name }) => [name, undefined]),
@@ -77,17 +84,21 @@ export async function simulationOf(path: string, bytes: Uint8Array): Promise<Sim
   return { network: plan.network, nodes: plan.nodes.flatMap((node) => nodes.get(node) ?? []) };
 }
 
-function check({ faults, nodes }: Cluster, file: JsonFile): void {
+function check({ faults, nodes }: Cluster, file: JsonFile, hasWorkload: boolean): void {
   if (faults !== undefined) {
     throw file.errorAt(
       ['faults'],
       `"faults" is for "backtab up"; remove it, and choose the simulation's with --faults`,
     );
   }
-  if (nodes.some(({ server }) => server) && !nodes.some(({ workload }) => workload)) {
+  if (
+    !hasWorkload &&
+    nodes.some(({ server }) => server) &&
+    !nodes.some(({ workload }) => workload)
+  ) {
     throw file.error(
       ['nodes'],
-      'a run would never end, because servers do not exit; give a node that tests them "workload": true',
+      'a run would never end, because servers do not exit; give a node that tests them "workload": true, or add --workload',
     );
   }
 }

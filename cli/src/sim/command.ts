@@ -56,7 +56,7 @@ const MOST_SEEDS_NAMED = 20;
 const SHARE_OF_TIMEOUT = 1 / 3;
 
 /** What `--fail-on` takes. */
-export const failConditions = ['child-crash', 'unreached', 'untested'] as const;
+export const failConditions = ['child-crash', 'unreached', 'untested', 'empty'] as const;
 
 /** One of {@link failConditions}. */
 export type FailCondition = (typeof failConditions)[number];
@@ -67,6 +67,7 @@ export interface SimOptions extends DebugOptions, ProgramOptions {
   seeds?: readonly [first: number, last: number];
   faults?: readonly FaultFamily[];
   fileSystem?: SimFileSystem;
+  workload?: string;
   keepGoing?: boolean;
   fullReport?: boolean;
   shrinkTime?: number;
@@ -108,10 +109,13 @@ export async function sim(
   if (options.trace && (seed ?? failure) === undefined) {
     throw new ToolError('--trace shows one run; add --seed');
   }
+  const needsOtherRuns = (options.shrinkTime ?? options.fileSystem) !== undefined;
+  const { workload = needsOtherRuns ? target.options.recording?.builtIn : undefined } = options;
   const simulation = {
     ...target.options,
     ...(faults && { faults }),
     ...(options.fileSystem && { fileSystem: options.fileSystem }),
+    ...(workload !== undefined && { workload, recording: undefined }),
     ...(options.processors && { processors: options.processors }),
     ...(timeLimit && { timeLimitMs: timeLimit }),
     ...(options.restartOn && { restartOn: options.restartOn }),
@@ -255,7 +259,11 @@ class SimCommand {
           original: result,
           shrunk: result,
           isReplayable: true,
-          ext4: await tryExt4((request) => this.#pool.run(request), result),
+          ext4: await tryExt4(
+            (request) => this.#pool.run(request),
+            result,
+            this.#simulation.recording,
+          ),
         }
       : undefined;
     if (finding !== undefined) await printLines(this.#reportLines(finding));
@@ -311,17 +319,26 @@ class SimCommand {
     return true;
   }
 
-  #summarize({ runs, failedSeeds, finding, faultCounts, timeMs }: SearchResult): string[] {
+  #summarize({
+    runs,
+    failedSeeds,
+    finding,
+    faultCounts,
+    timeMs,
+    empty = [],
+  }: SearchResult): string[] {
     const named = failedSeeds.slice(0, MOST_SEEDS_NAMED).join(', ');
     const more = failedSeeds.length > MOST_SEEDS_NAMED ? ', …' : '';
     const verdict = finding
       ? `${failedSeeds.length} of ${counted(runs, 'seed')} failed (${named}${more})`
       : `${counted(runs, 'seed')} passed`;
     const injected = Object.entries(faultCounts).map(([kind, count]) => `${count} ${kind}`);
+    const doubt =
+      finding || this.#test || empty.length === 0 ? '' : ', but may have tested nothing';
     const real = formatDuration(performance.now() - this.#began);
     return [
       `Faults injected: ${injected.join(', ') || 'none'}`,
-      `${verdict} in ${real}, with ${formatDuration(timeMs)} of virtual time`,
+      `${verdict} in ${real}, with ${formatDuration(timeMs)} of virtual time${doubt}`,
     ];
   }
 
@@ -339,10 +356,12 @@ class SimCommand {
     const { keepGoing, failOn = [], out, seed } = this.#options;
     // A search that has stopped at a failure could have reached more.
     const isCut = whole.finding !== undefined && !keepGoing && seed === undefined;
-    const result = isCut ? { ...whole, uncovered: [], untested: [] } : whole;
+    // A failure has tested something, and a test of a suite may well listen for no client.
+    const empty = whole.finding || this.#test ? [] : (whole.empty ?? []);
+    const result = { ...whole, empty, ...(isCut && { uncovered: [], untested: [] }) };
     const { uncovered: unreached, untested, childCrashes } = result;
     const met = failOn.find(
-      (each) => each !== 'child-crash' && { unreached, untested }[each].length > 0,
+      (each) => each !== 'child-crash' && { unreached, untested, empty }[each].length > 0,
     );
     const failure = met && `Failed because of --fail-on ${met}`;
     const hasPassed = result.finding === undefined && failure === undefined;
@@ -385,7 +404,7 @@ class SimCommand {
 
   /** Runs one seed with its output. */
   async #show(seed: number, faults?: readonly FaultPlace[]): Promise<RunResult> {
-    const output = new LiveOutput(this.#simulation.nodes.length > 1);
+    const output = new LiveOutput(this.#simulation);
     const observer = { onevent: output.show.bind(output), trace: this.#options.trace };
     try {
       return await this.#pool.run({ seed, faults, isQuick: false }, observer);
@@ -433,10 +452,10 @@ class SimCommand {
   }
 
   /** Returns the path of the failure's file, if it was written. */
-  async #save({ shrunk }: Finding, suffix: string): Promise<string | undefined> {
+  async #save({ shrunk, ext4 }: Finding, suffix: string): Promise<string | undefined> {
     const { save: path = `${this.#stem}.${suffix}.json` } = this.#options;
     if (path === false) return undefined;
-    const text = await this.#pool.save(shrunk);
+    const text = await this.#pool.save(shrunk, ext4);
     try {
       writeFileSync(path, text);
       return path;
@@ -452,6 +471,7 @@ class SimCommand {
     const { faults, timeLimit, watchdog, processors, env, file, dir, archive } = this.#options;
     const words = [
       ...['backtab', 'sim', this.#path, '--seed', String(seed)],
+      ...(this.#options.workload ? ['--workload', this.#options.workload] : []),
       ...(faults ? ['--faults', faults.join(',') || 'none'] : []),
       ...(this.#options.fileSystem ? ['--file-system', this.#options.fileSystem] : []),
       ...(timeLimit ? ['--time-limit', String(timeLimit / 1000)] : []),

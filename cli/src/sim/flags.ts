@@ -105,6 +105,10 @@ export function simCommand(ended: Ended): Command {
         'Search a cluster under crashes and partitions',
         'backtab sim cluster.json --faults network,kill,power',
       ],
+      [
+        'Search a store for lost writes and stale reads',
+        'backtab sim cluster.json --workload redis --faults all',
+      ],
       ['Replay one seed with its output', 'backtab sim store.wasm --faults power --seed 17'],
       ['Replay a saved failure', 'backtab sim store.seed-17.json'],
     ],
@@ -146,6 +150,12 @@ export function simCommand(ended: Ended): Command {
         'the faults below, separated by commas, or all, or none (default: threads)',
       ).argParser(parseFamilies),
     )
+    .addOption(
+      new Option(
+        '--workload <redis|http|module>',
+        'add clients that check a key-value store, as in redis:7000 or http:8080/kv/{key}, or those of a JavaScript module',
+      ).conflicts('test'),
+    )
     .helpOption('-h, --help', 'show this help')
     .optionsGroup('Options for a single program:')
     .addOption(repeatable('--env <name=value>', 'set an environment variable', parseVariable));
@@ -181,7 +191,7 @@ export function simCommand(ended: Ended): Command {
     .addOption(
       new Option(
         '--fail-on <list>',
-        'also fail on child-crash, unreached (assertions) or untested (faults and races)',
+        'also fail on child-crash, unreached (assertions), untested (faults and races) or empty (nothing was served)',
       ).argParser(parseConditions),
     )
     .option('--junit <file>', 'write a JUnit report')

@@ -1,4 +1,4 @@
-import type { SimEvent } from '../../../shim/src/sim/index.ts';
+import type { SimEvent, SimulationOptions } from '../../../shim/src/sim/index.ts';
 import { formatDuration } from '../../../shim/src/tool.ts';
 
 /** The types of the events that are shown. */
@@ -8,13 +8,13 @@ const NEWLINE = 10;
 
 /** Shows the output and the faults of a run while it happens. */
 export class LiveOutput {
+  /** Whether each line begins with its node's name. */
   readonly #hasPrefixes: boolean;
   /** The node whose last line on each stream is unfinished. */
   readonly #open = new Map<NodeJS.WriteStream, string>();
 
-  /** @param hasPrefixes - whether each line begins with its node's name */
-  constructor(hasPrefixes: boolean) {
-    this.#hasPrefixes = hasPrefixes;
+  constructor({ nodes, workload, recording }: SimulationOptions) {
+    this.#hasPrefixes = nodes.length > 1 || (workload ?? recording) !== undefined;
   }
 
   show({ type, node, text, bytes, timeMs }: SimEvent): void {

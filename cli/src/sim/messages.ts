@@ -1,5 +1,5 @@
 /** What `backtab sim` and its worker threads tell each other. */
-import type { FailedRun, RunResult, SimEvent } from '../../../shim/src/sim/index.ts';
+import type { Ext4Verdict, FailedRun, RunResult, SimEvent } from '../../../shim/src/sim/index.ts';
 import type { RunRequest } from '../../../shim/src/tool.ts';
 
 /** A run, and what it has left. */
@@ -25,7 +25,7 @@ export type ToWorker =
     }
   | { readonly type: 'write-crashes'; readonly run: RunResult; readonly directory: string }
   | { readonly type: 'find-files'; readonly request: RunRequest }
-  | { readonly type: 'save'; readonly run: FailedRun };
+  | { readonly type: 'save'; readonly run: FailedRun; readonly ext4: Ext4Verdict | undefined };
 
 /** A worker's answer, or an event on the way to it. */
 export type FromWorker =

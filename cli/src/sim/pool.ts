@@ -2,6 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { enableFeatures, type RunRequest } from '../../../shim/src/tool.ts';
 import type {
+  Ext4Verdict,
   FailedRun,
   RunResult,
   SimEvent,
@@ -69,8 +70,8 @@ export class Pool {
   }
 
   /** Returns the text of a failure's file. */
-  async save(run: FailedRun): Promise<string> {
-    const answer = await this.#ask({ type: 'save', run });
+  async save(run: FailedRun, ext4: Ext4Verdict | undefined): Promise<string> {
+    const answer = await this.#ask({ type: 'save', run, ext4 });
     if (answer.type !== 'saved') throw new Error(`a worker answered with ${answer.type}`);
     return answer.text;
   }

@@ -45,6 +45,7 @@ function formatJson({ name, result, durationMs, failure, failureFile }: Conclusi
     ...{ format: 'backtab-report', version: JSON_VERSION, name, passed: !finding && !failure },
     ...{ durationMs: Math.round(durationMs), runs, timeMs, faultCounts, failedSeeds },
     ...{ uncovered, childCrashes, untested, restarts: result.restarts },
+    empty: result.empty,
     failure: finding && {
       ...{ seed: finding.shrunk.seed, ...finding.shrunk.failure, faults: finding.shrunk.faults },
       ...{ scriptedFaults: finding.shrunk.scriptedFaults, restarts: finding.shrunk.restarts },

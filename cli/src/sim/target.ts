@@ -39,7 +39,7 @@ export interface Target {
 export async function readTarget(
   path: string,
   args: readonly string[],
-  program: ProgramOptions,
+  program: ProgramOptions & { workload?: string },
 ): Promise<Target> {
   const bytes = readBytes(path);
   if (bytes[0] === 0 && bytes[1] === 0x61)
@@ -47,6 +47,11 @@ export async function readTarget(
   if (/\.(c|cc|cpp|cxx|rs|go)$/.test(path)) {
     throw new ToolError(
       `${path} is source code; compile it to WebAssembly, and simulate the result`,
+    );
+  }
+  if (/\.[cm]?[jt]s$/.test(path)) {
+    throw new ToolError(
+      `${path} is no program or cluster file; give one, and add --workload ${path}`,
     );
   }
   // It says why the file is no program.
@@ -61,13 +66,17 @@ export async function readTarget(
     throw new ToolError(`${extra} is for a single program, and ${path} describes its own nodes`);
   }
   const text = decodeText(bytes, path);
-  if (!isFailureFile(text)) return { options: await simulationOf(path, bytes) };
+  const hasWorkload = program.workload !== undefined;
+  if (!isFailureFile(text)) return { options: await simulationOf(path, bytes, hasWorkload) };
   try {
     const failure = readFailureFile(text);
-    if (failure.hasWorkload) {
+    if (failure.needsWorkload && !hasWorkload) {
       throw new ToolError(
-        `${path}: this failure needs its JavaScript workload; replay it with readFailureFile of backtab/sim`,
+        `${path} has no recording of its JavaScript workload; give that module with --workload`,
       );
+    }
+    if (hasWorkload && !failure.hasWorkload) {
+      throw new ToolError(`${path} was saved without such a workload; remove --workload`);
     }
     return { options: await failure.options(), failure };
   } catch (error) {

@@ -13,10 +13,21 @@ import { writeCrashes } from './crash-files.ts';
 import { shownEvents } from './live-output.ts';
 import type { FromWorker, ToWorker } from './messages.ts';
 import { HostFiles } from './suite/host-files.ts';
+import { offerLibrary } from './workload-imports.ts';
 
 const post = (message: FromWorker): void => parentPort?.postMessage(message);
 // cast: pool.ts starts this worker.
 const options = workerData as SimulationOptions;
+if (options.workload !== undefined) {
+  offerLibrary();
+  const refuse = (what: string): void =>
+    post({ type: 'error', message: `the workload ${what}`, isExpected: true });
+  process
+    .on('uncaughtException', (error) =>
+      refuse(`has left an error unhandled; await or catch each promise\n${error.stack}`),
+    )
+    .on('exit', () => refuse('has called process.exit; return to pass, and throw to fail'));
+}
 const ready = simulation(options);
 // The first request reports it.
 ready.catch(() => undefined);
@@ -31,7 +42,8 @@ async function findFiles({ seed, ...request }: RunRequest): Promise<FromWorker> 
 async function answer(message: ToWorker): Promise<FromWorker> {
   const sim = await ready;
   if (message.type === 'prepare') return { type: 'prepared' };
-  if (message.type === 'save') return { type: 'saved', text: await sim.failureFile(message.run) };
+  if (message.type === 'save')
+    return { type: 'saved', text: await sim.failureFile(message.run, { ext4: message.ext4 }) };
   if (message.type === 'write-crashes')
     return { type: 'written', lines: await writeCrashes(sim, message.run, message.directory) };
   if (message.type === 'find-files') return await findFiles(message.request);

@@ -24,7 +24,7 @@ import type { Caller } from './tcp/callers.ts';
 import type { Clients } from './tcp/clients.ts';
 import { Access, type Policy } from './policy.ts';
 import { parseHostName } from './directory/resolve.ts';
-import { TcpLayer } from './tcp/tcp.ts';
+import { TcpLayer, type TcpUsage } from './tcp/tcp.ts';
 import type { TcpSocket } from './tcp/socket.ts';
 import { UdpLayer, type UdpSocket } from './udp/udp.ts';
 import { Uplink } from './carrier/uplink.ts';
@@ -187,6 +187,11 @@ export class Stack {
   /** The way to servers outside of the browser, if the node has one. */
   get gateway(): Gateway | undefined {
     return this.#outside?.gateway;
+  }
+
+  /** It stays up to date. */
+  get tcpUsage(): TcpUsage {
+    return this.#tcp.usage;
   }
 
   /** The connections that the node has accepted from elsewhere. */

@@ -14,6 +14,7 @@ import {
   type Reader,
 } from '../json.ts';
 import { readFileSystem } from './disk/choice.ts';
+import { fromBase64, toBase64 } from './base64.ts';
 import { sha256, version } from './engine.ts';
 import { SimulationError } from './error.ts';
 import { readExpectation } from './expectation.ts';
@@ -24,6 +25,7 @@ import {
   type SimulationOptions,
 } from './options.ts';
 import { readRestart, readRestartOn } from './restarts.ts';
+import { packRecording, unpackRecording, type Recording } from './recording/format.ts';
 import { failureKinds, type FailedRun, type Failure, type FaultPlace } from './result.ts';
 import { CURRENT_RULES } from './rules.ts';
 import type { Setup } from './setup.ts';
@@ -34,9 +36,6 @@ const FORMAT = 'backtab-failure';
 
 /** The digest of an empty file or a directory, which no one needs to supply. */
 const EMPTY_DIGEST = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
-
-/** The bytes that one call of `String.fromCharCode` takes. */
-const BASE64_PIECE = 3 << 12;
 
 const digest = stringOf('a SHA-256 digest', (text) => /^[0-9a-f]{64}$/.test(text));
 
@@ -99,6 +98,7 @@ const readDocument = object({
   processors: optional(readProcessors, 1),
   network: string,
   hasWorkload: boolean,
+  recording: optional(string),
   failOnChildCrash: optional(boolean),
   expectation: optional(readExpectation),
   nodes: list(readNode),
@@ -117,8 +117,10 @@ export interface FailureFile {
   readonly hash: string;
   /** What went wrong. */
   readonly failure: Pick<Failure, 'kind' | 'node' | 'message'>;
-  /** Whether the run had a JavaScript workload. The file does not contain it, so the caller must add it. */
+  /** Whether the run had a JavaScript or built-in workload. The file does not contain its code. */
   readonly hasWorkload: boolean;
+  /** Whether the caller must add that workload, because the file has no recording of what it did. */
+  readonly needsWorkload: boolean;
   /** The programs and files that it names and does not contain. */
   readonly missing: readonly { readonly name: string; readonly sha256: string }[];
   /**
@@ -135,6 +137,7 @@ export async function writeFailureFile(
   setup: Setup,
   { seed, hash, faults, fileSystem, failure: { kind, node, message } }: FailedRun,
   embed: boolean,
+  recording: Recording | undefined,
 ): Promise<string> {
   const contents: Record<string, string> = {};
   const add = async (bytes: Bytes): Promise<string> => {
@@ -181,6 +184,7 @@ export async function writeFailureFile(
     faults: faults.map((fault) => ({ ...fault, detail: undefined })),
     ...(setup.rules >= 2 && { processors: setup.processors }),
     ...{ network: setup.network, hasWorkload: setup.workload !== undefined, nodes },
+    recording: recording && (await packRecording(recording)),
     ...(embed && { contents }),
   };
   return `${JSON.stringify(document, undefined, 2)}\n`;
@@ -249,9 +253,11 @@ export function readFailureFile(text: string): FailureFile {
       rules,
       processors,
       ...(timeLimitMs && { timeLimitMs }),
+      ...(document.recording && { recording: await unpackRecording(document.recording) }),
     };
   };
-  return { backtab, seed, faults, hash, failure, hasWorkload, missing, options };
+  const needsWorkload = hasWorkload && !document.recording;
+  return { backtab, seed, faults, hash, failure, hasWorkload, needsWorkload, missing, options };
 }
 
 function parse(text: string): ReturnType<typeof readDocument> {
@@ -269,26 +275,4 @@ function parse(text: string): ReturnType<typeof readDocument> {
     if (!(cause instanceof SyntaxError || cause instanceof TypeError)) throw cause;
     throw new SimulationError(`the failure file is damaged: ${cause.message}`, { cause });
   }
-}
-
-function toBase64(bytes: Uint8Array): string {
-  const pieces = [];
-  for (let at = 0; at < bytes.length; at += BASE64_PIECE) {
-    pieces.push(btoa(String.fromCharCode(...bytes.subarray(at, at + BASE64_PIECE))));
-  }
-  return pieces.join('');
-}
-
-function fromBase64(text: string): Bytes {
-  let characters;
-  try {
-    characters = atob(text);
-  } catch (cause) {
-    throw new SimulationError('the failure file is damaged: its contents are not base64', {
-      cause,
-    });
-  }
-  const bytes = new Uint8Array(characters.length);
-  for (let index = 0; index < bytes.length; index++) bytes[index] = characters.charCodeAt(index);
-  return bytes;
 }

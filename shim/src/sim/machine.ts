@@ -121,8 +121,12 @@ export class Machine implements SimNode {
   }
 
   /** Joins the run's network with the product's own stack. */
-  joinNetwork(host: Host, options: Partial<NodeDescription> = {}): Promise<Stack> {
-    return Stack.create({
+  joinNetwork(
+    host: Host,
+    options: Partial<NodeDescription> = {},
+    carrier = this.run.network.attach(this),
+  ): Promise<Stack> {
+    const joining = Stack.create({
       host,
       domain: options.domain,
       clusterSite: options.clusterSite,
@@ -131,9 +135,15 @@ export class Machine implements SimNode {
       network: this.run.setup.network,
       name: this.name,
       ip: formatAddress(hostAddress('ipv4', this.number)),
-      carrier: this.run.network.attach(this),
+      carrier,
       locks: host.locks(),
     });
+    // The caller gets the original promise, since one more microtask could change the run.
+    joining.then(
+      ({ tcpUsage }) => this.run.activity.noteStack(this, tcpUsage),
+      () => undefined,
+    );
+    return joining;
   }
 
   /** Puts the clock off. It is set right again when the fault ends, which is another jump. */

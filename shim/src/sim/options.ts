@@ -8,6 +8,7 @@ import { SimulationError } from './error.ts';
 import type { Expectation } from './expectation.ts';
 import { faultFamilies, type FaultFamily } from './fault-families.ts';
 import { readRestart } from './restarts.ts';
+import type { Recording } from './recording/format.ts';
 import type { Rules } from './rules.ts';
 import type { World } from './workload.ts';
 
@@ -73,8 +74,13 @@ export interface SimulationOptions {
   /**
    * A client in JavaScript. It is called in each run, on a node named `workload`, and fails the run by
    * throwing. It must take time, randomness and sockets only from `world`.
+   *
+   * It can also be the URL or path of a module whose default export is that function, or a built-in
+   * workload such as `redis` or `http:8080/kv/{key}`. Then a search uses all cores.
    */
-  readonly workload?: (world: World) => Promise<void>;
+  readonly workload?: ((world: World) => Promise<void>) | string | URL;
+  /** What replaces the workload of a failure file, unless one is given. @internal */
+  readonly recording?: Recording | undefined;
   /**
    * The virtual time within which a run must end, in milliseconds. Faults end after half of it. The
    * default is 10 minutes, or ten times as long as a run without faults if that is more.

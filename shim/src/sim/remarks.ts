@@ -23,10 +23,12 @@ export class Remarks {
   readonly #restarts = new Map<string, RepeatedRestart>();
   readonly #profiles: ProgramProfile[] = [];
   #untested: readonly string[] | undefined;
+  #empty: readonly string[] | undefined;
 
-  add({ seed, childCrashes, untested, profiles = [], restarts = [] }: RunResult): this {
+  add({ seed, childCrashes, untested, empty = [], profiles = [], restarts = [] }: RunResult): this {
     for (const profile of profiles) addProfile(this.#profiles, profile);
     this.#untested = untested.filter((text) => this.#untested?.includes(text) ?? true);
+    this.#empty = empty.filter((text) => this.#empty?.includes(text) ?? true);
     for (const [key, crash] of new Map(childCrashes.map((each) => [keyOf(each), each]))) {
       const known = this.#crashes.get(key);
       const lowest = known && known.seed < seed ? known : { ...crash, seed };
@@ -47,6 +49,7 @@ export class Remarks {
   sum(): {
     childCrashes: RepeatedCrash[];
     untested: readonly string[];
+    empty: readonly string[];
     codeCoverage?: CodeCoverage;
     restarts?: RepeatedRestart[];
   } {
@@ -57,6 +60,7 @@ export class Remarks {
       childCrashes,
       ...(restarts.length > 0 && { restarts }),
       untested: this.#untested ?? [],
+      empty: this.#empty ?? [],
       ...(codeCoverage && { codeCoverage }),
     };
   }

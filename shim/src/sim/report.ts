@@ -76,7 +76,7 @@ function shrinkingSections({ isReplayable, isCutShort }: Finding): string[] {
   if (!isCutShort) return [];
   return [
     'Shrinking was cut short, so fewer faults may be enough.\n' +
-      'To continue, replay the failure file with --shrink-time 600, or search with a larger shrinkTimeMs.',
+      'To continue, replay the failure file with --shrink-time 600 (and its --workload module, if any), or search with a larger shrinkTimeMs.',
   ];
 }
 
@@ -93,6 +93,7 @@ export function formatRemarks({
   childCrashes,
   uncovered,
   untested,
+  empty = [],
   restarts,
 }: SearchResult): string[] {
   const list = (heading: string, items: readonly string[]): string[] =>
@@ -108,6 +109,7 @@ export function formatRemarks({
     ...list('These child processes crashed:', crashes),
     ...list(`These assertions never held in ${where}:`, uncovered),
     ...list('Not tested:', untested),
+    ...list('Warning: this may have tested nothing:', empty),
   ];
 }
 

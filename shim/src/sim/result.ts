@@ -119,6 +119,8 @@ export interface RunResult {
   readonly childCrashes: readonly ChildCrash[];
   /** What the run could not test, in words. */
   readonly untested: readonly string[];
+  /** The signs that it has tested nothing, in words, such as a server that exited unused. */
+  readonly empty?: readonly string[];
   /** @internal */
   readonly profiles?: readonly ProgramProfile[];
 }

@@ -1,5 +1,6 @@
 import type { SimFileSystem } from './disk/choice.ts';
 import type { Model } from './model.ts';
+import type { Call } from './recording/format.ts';
 import type { FaultPlace, SimEvent } from './result.ts';
 
 /** Reads the files and directories at and below a path. A directory's path ends in `/`. */
@@ -20,6 +21,8 @@ export interface RunOptions {
   readonly trace?: readonly string[] | undefined;
   /** More hooks, which only watch. @internal */
   readonly model?: Model | undefined;
+  /** Gets what the JavaScript workload does. @internal */
+  readonly calls?: Call[] | undefined;
   /** Ends the run after this step. */
   readonly stopAt?: number | undefined;
   /**

@@ -4,6 +4,7 @@ import { JsonValue } from '../json.ts';
 import { MAX_HOST } from '../net/address.ts';
 import type { Trace } from '../wasi/trace.ts';
 import { readFileSystem, type SimFileSystem } from './disk/choice.ts';
+import { Activity } from './activity.ts';
 import { formatDuration } from './duration.ts';
 import { realHost } from './engine.ts';
 import { FaultSchedule, type FaultSource, type ScheduleOwner } from './fault-schedule.ts';
@@ -81,6 +82,7 @@ export class Run implements SimRun, ScheduleOwner {
   readonly timeouts: Timeouts;
   readonly faultTimes: FaultTimes;
   readonly network: SimNetwork;
+  readonly activity: Activity = new Activity(this);
   readonly lines = new OutputLines();
   readonly nodes: readonly ProgramNode[];
   readonly models: readonly Model[];
@@ -190,6 +192,10 @@ export class Run implements SimRun, ScheduleOwner {
     return this.setup.families.includes(family);
   }
 
+  hasInjected(family: FaultFamily): boolean {
+    return this.#injectedFamilies.has(family);
+  }
+
   now(): number {
     return this.loop.now;
   }
@@ -219,6 +225,7 @@ export class Run implements SimRun, ScheduleOwner {
     this.#activeMs = this.loop.now;
     this.#hash.number(this.loop.now).word(node.number).text(type).text(text);
     if (bytes !== undefined) this.#hash.bytes(bytes);
+    if (bytes !== undefined && peer !== undefined) this.activity.noteMessage(node, peer, bytes);
     if (this.#options.onevent === undefined) return;
     this.#show(node, { type, text, ...(bytes && { bytes: bytes.slice() }), ...(peer && { peer }) });
   }
@@ -346,7 +353,7 @@ export class Run implements SimRun, ScheduleOwner {
     while (this.nodes.some((node) => node.number === number)) number--;
     const machine = new Machine(this, WORKLOAD_NODE, number, true);
     this.network.add(machine);
-    this.#workload = startWorkload(machine, workload);
+    this.#workload = startWorkload(machine, workload, this.#options.calls);
     void this.#workload.ended.then(() => {
       this.#isWorkloadPending = false;
       this.nodeExited();
@@ -458,6 +465,7 @@ export class Run implements SimRun, ScheduleOwner {
       ...(profiles.length > 0 && { profiles }),
       childCrashes: this.#childCrashes,
       untested: [...untestedIn(this, this.#injectedFamilies), ...this.#untested],
+      empty: this.activity.signsOfEmptiness(),
     };
   }
 

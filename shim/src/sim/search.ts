@@ -66,6 +66,11 @@ export interface SearchOptions {
   readonly shrinkTimeMs?: number | undefined;
   /** Whether to run all seeds, also after one has failed. */
   readonly keepGoing?: boolean | undefined;
+  /**
+   * How many threads run seeds, in Node.js. The default is all cores if the workload is a module or
+   * built in, and otherwise 1. A workload that is a function needs 1.
+   */
+  readonly jobs?: number | undefined;
   /** Called after each run. */
   readonly onprogress?: ((progress: SearchProgress) => void) | undefined;
   /** Aborting it rejects the search with its reason, after the current run. */
@@ -92,6 +97,8 @@ export interface SearchResult {
   readonly restarts?: readonly RepeatedRestart[];
   /** What no run could test, in words, such as a family of faults that never applied. */
   readonly untested: readonly string[];
+  /** The signs in all runs that nothing was tested, in words, such as clients that got no reply. */
+  readonly empty?: readonly string[];
   /** The sum over all seeds. Absent unless a program counts its coverage. */
   readonly codeCoverage?: CodeCoverage;
 }

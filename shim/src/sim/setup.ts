@@ -15,6 +15,7 @@ import { readDiskImage, type DiskImage } from './disk/index.ts';
 import { download, realHost, sha256 } from './engine.ts';
 import { SimulationError } from './error.ts';
 import type { FaultFamily } from './fault-families.ts';
+import { loadWorkload } from './load-workload.ts';
 import {
   defaultFaults,
   describeNode,
@@ -24,8 +25,10 @@ import {
   type SimulationOptions,
 } from './options.ts';
 import { readRestartOn } from './restarts.ts';
+import type { Recording } from './recording/format.ts';
 import { CURRENT_RULES, type Rules } from './rules.ts';
 import { Symbols } from './stacks.ts';
+import type { Workload } from './workload.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -80,7 +83,7 @@ export interface Setup extends Pick<
   readonly watchdogMs: number;
   readonly restartOn: readonly number[] | undefined;
   readonly nodes: readonly NodeSetup[];
-  readonly workload: SimulationOptions['workload'];
+  readonly workload: Workload | Recording | undefined;
   readonly compiler: Compiler;
 }
 
@@ -89,9 +92,10 @@ export async function createSetup({
   rules = CURRENT_RULES,
   expectation,
   fileSource,
+  recording,
   ...options
 }: SimulationOptions): Promise<Setup> {
-  const { nodes, workload, timeLimitMs, network = DEFAULT_NETWORK } = options;
+  const { nodes, timeLimitMs, network = DEFAULT_NETWORK } = options;
   const { watchdogMs = DEFAULT_WATCHDOG_MS } = options;
   const known = [
     'nodes',
@@ -122,15 +126,18 @@ export async function createSetup({
   if (typeof watchdogMs !== 'number' || !(watchdogMs > 0)) {
     throw new JsonValue(watchdogMs, ['watchdogMs']).wrong('a positive number');
   }
-  if (workload !== undefined && typeof workload !== 'function') {
-    throw new JsonValue(workload, ['workload']).wrong('a function');
-  }
-  if (!(nodes instanceof Array) || (nodes.length === 0 && workload === undefined)) {
+  if (
+    !(nodes instanceof Array) ||
+    (nodes.length === 0 && (options.workload ?? recording) === undefined)
+  ) {
     throw new JsonValue(nodes, ['nodes']).wrong('at least one node');
   }
   const descriptions = nodes.map(describeNode);
   const names = descriptions.map(({ name }, index) => name ?? `node-${index + 1}`);
   const numbers = numbersOf(descriptions);
+  const servers = names.filter((_, index) => nodes[index]?.workload !== true);
+  const workload =
+    options.workload === undefined ? recording : await loadWorkload(options.workload, servers);
   const allNames = workload === undefined ? names : [...names, WORKLOAD_NODE];
   const twice = allNames.find((name, index) => allNames.indexOf(name) < index);
   if (twice !== undefined) throw new SimulationError(`two nodes are named "${twice}"; rename one`);

@@ -3,18 +3,15 @@ import { SimulationError } from './error.ts';
 import { writeFailureFile } from './failure-file.ts';
 import type { EventCount } from './model.ts';
 import type { SimulationOptions } from './options.ts';
+import { recordedRun, type Call, type RecordedRun, type Recording } from './recording/format.ts';
 import { formatReport } from './report.ts';
 import type { FailedRun, RunResult } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import { Run, type RunContext } from './run.ts';
-import {
-  checkSeed,
-  search,
-  type Finding,
-  type SearchOptions,
-  type SearchResult,
-} from './search.ts';
+import { checkSeed, type Finding, type SearchOptions, type SearchResult } from './search.ts';
+import { searchInThreads } from './search-threads.ts';
 import { createSetup, type Setup } from './setup.ts';
+import { isStoreAddress } from './store/address.ts';
 import { Watchdog, type Watched } from './watchdog.ts';
 
 /** The least default of the time limit, in milliseconds. */
@@ -29,7 +26,7 @@ const LIVELOCK_MS = 60_000;
 /** The watchdog's patience once it has found a loop, in milliseconds. Replays need only confirm it. */
 const REPLAY_WATCHDOG_MS = 1500;
 
-/** Programs that are ready to run under any seed. Runs are made in the caller's thread, one at a time. */
+/** Programs that are ready to run under any seed. Runs are made in the caller's thread, one at a time, unless a search has several `jobs`. */
 export interface Simulation {
   /**
    * Runs one seed. The same seed gives the same result in every engine.
@@ -40,7 +37,7 @@ export interface Simulation {
   /** Runs seeds until one fails. It then replays the failure, and shrinks it to the fewest faults. */
   search(options?: SearchOptions): Promise<SearchResult>;
   /**
-   * Searches as a test does.
+   * Searches as a test does. It prints a warning if the search may have tested nothing.
    *
    * @throws SimulationFailure if a seed fails, or if a `sometimes` or `reachable` assertion never held.
    */
@@ -48,11 +45,15 @@ export interface Simulation {
   /** Repeats a failed run under ext4's rules, as `search` does for `Finding.ext4`. Without a power loss, it resolves to undefined. */
   tryExt4(run: FailedRun): Promise<Ext4Verdict | undefined>;
   /**
-   * Returns the text of a file that replays a failure.
+   * Returns the text of a file that replays a failure. A workload runs again, to record what it does.
    *
    * @param options - With `embed: false`, programs and files are only named, by their SHA-256 digests.
+   *   `ext4` is the finding's verdict, which a recording would otherwise have to find again.
    */
-  failureFile(run: FailedRun, options?: { readonly embed?: boolean }): Promise<string>;
+  failureFile(
+    run: FailedRun,
+    options?: { readonly embed?: boolean; readonly ext4?: Ext4Verdict | undefined },
+  ): Promise<string>;
 }
 
 /** What `check` throws. Its message is the report. */
@@ -71,13 +72,16 @@ export class SimulationFailure extends Error {
 
 /** What the run without faults has shown. */
 interface Pilot {
+  readonly identity: Omit<RecordedRun, 'calls'>;
   readonly census: readonly EventCount[];
   readonly timeLimitMs: number;
   readonly livelockMs: number;
 }
 
 class Simulator implements Simulation {
+  readonly #given: SimulationOptions;
   readonly #setup: Setup;
+  readonly #recording: Recording | undefined;
   readonly #heartbeat: (() => void) | undefined;
   readonly #learned = new Map<string, unknown>();
   #pilot: Pilot | undefined;
@@ -86,59 +90,108 @@ class Simulator implements Simulation {
   /** Settles when the last run that was asked for has ended. */
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(setup: Setup, heartbeat: (() => void) | undefined) {
+  constructor(given: SimulationOptions, setup: Setup, heartbeat: (() => void) | undefined) {
+    this.#given = given;
     this.#setup = setup;
+    this.#recording = typeof setup.workload === 'object' ? setup.workload : undefined;
     this.#heartbeat = heartbeat;
   }
 
   run(seed: number, options: RunOptions = {}): Promise<RunResult> {
-    const result = this.#queue.then(async () => {
-      checkSeed(seed);
-      const { census, ...limits } = (this.#pilot ??= await this.#runPilot());
-      const faults = options.faults ? { places: options.faults } : { census };
-      return (await this.#execute(seed, { faults, ...limits, isPilot: false }, options)).result;
-    });
-    this.#queue = result.catch(() => undefined);
-    return result;
+    return this.#enqueue(() => this.#run(seed, options));
   }
 
   search(options: SearchOptions = {}): Promise<SearchResult> {
-    return search(({ seed, ...request }) => this.run(seed, request), 1, options);
+    return searchInThreads(
+      ({ seed, ...request }) => this.run(seed, request),
+      this.#given,
+      this.#setup,
+      options,
+    );
   }
 
   async check(options?: SearchOptions): Promise<SearchResult> {
     const result = await this.search(options);
-    const { finding, uncovered } = result;
+    const { finding, uncovered, empty = [] } = result;
     if (finding !== undefined) {
       const { seed } = finding.original;
       const replay = `Replay it with check({ seeds: [${seed}, ${seed}] }), or see its events with run(${seed}, { onevent }).`;
       throw new SimulationFailure(`${formatReport(finding)}\n\n${replay}`, finding);
     }
+    if (empty.length > 0)
+      console.warn(`backtab: the search may have tested nothing: ${empty.join('; ')}`);
     if (uncovered.length === 0) return result;
     const lines = uncovered.map((message) => `\n    ${message}`).join('');
     throw new SimulationFailure(`These assertions held in none of ${result.runs} runs:${lines}`);
   }
 
-  failureFile(run: FailedRun, { embed = true } = {}): Promise<string> {
-    return writeFailureFile(this.#setup, run, embed);
+  async failureFile(
+    run: FailedRun,
+    { embed = true, ext4 }: Parameters<Simulation['failureFile']>[1] = {},
+  ): Promise<string> {
+    let recording = this.#recording;
+    if (typeof this.#setup.workload === 'function') {
+      const verdict = run.fileSystem ? undefined : (ext4 ?? (await this.tryExt4(run)));
+      recording = await this.#enqueue(() => this.#record(run, verdict));
+    }
+    return await writeFailureFile(this.#setup, run, embed, recording);
   }
 
   tryExt4(run: FailedRun): Promise<Ext4Verdict | undefined> {
-    return tryExt4(({ seed, ...request }) => this.run(seed, request), run);
+    return tryExt4(({ seed, ...request }) => this.run(seed, request), run, this.#recording);
   }
 
-  async #runPilot(): Promise<Pilot> {
+  #enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#queue.then(work);
+    this.#queue = result.catch(() => undefined);
+    return result;
+  }
+
+  async #run(seed: number, options: RunOptions): Promise<RunResult> {
+    checkSeed(seed);
+    const { census, timeLimitMs, livelockMs } = (this.#pilot ??= await this.#runPilot());
+    const faults = options.faults ? { places: options.faults } : { census };
+    const context = { faults, timeLimitMs, livelockMs, isPilot: false };
+    const { run, result } = await this.#execute(seed, context, options);
+    if (this.#recording && options.stopAt === undefined)
+      recordedRun(this.#recording, run, result.hash);
+    return result;
+  }
+
+  /** Resolves to undefined if the workload does not repeat its runs. */
+  async #record(failed: FailedRun, ext4: Ext4Verdict | undefined): Promise<Recording | undefined> {
+    const ofPilot: Call[] = [];
+    this.#pilot = await this.#runPilot(ofPilot);
+    const pilot = { ...this.#pilot.identity, calls: ofPilot };
+    const runs: RecordedRun[] = [];
+    for (const { seed, faults, fileSystem = 'strict', hash } of [failed].concat(ext4?.run ?? [])) {
+      const calls: Call[] = [];
+      const result = await this.#run(seed, { faults, fileSystem, calls, isQuick: true });
+      if (result.hash !== hash) return undefined;
+      runs.push({ fileSystem, hash, calls });
+    }
+    const { workload } = this.#given;
+    const builtIn = typeof workload === 'string' && isStoreAddress(workload) ? workload : undefined;
+    return { pilot, runs, builtIn, ext4: ext4 && { verdict: ext4.verdict, runs: ext4.runs } };
+  }
+
+  async #runPilot(calls?: Call[]): Promise<Pilot> {
     const given = this.#setup.timeLimitMs;
     const limits = { timeLimitMs: given ?? USUAL_LIMIT_MS, livelockMs: Infinity };
     const context = { faults: { places: [] }, ...limits, isPilot: true };
     this.#learned.clear();
-    const { run, result } = await this.#execute(0, context, { isQuick: true });
+    const { run, result } = await this.#execute(0, context, {
+      isQuick: true,
+      calls,
+      fileSystem: this.#recording?.pilot.fileSystem,
+    });
     const { timeMs, failure } = result;
     const hasEnded = failure?.kind !== 'time-limit' && failure?.kind !== 'deadlock';
     const needed = hasEnded ? Math.ceil(timeMs * LIMIT_PER_PILOT) : 0;
     const timeLimitMs = given ?? Math.max(USUAL_LIMIT_MS, needed);
     const livelockMs = Math.max(LIVELOCK_MS, this.#setup.watchdogMs, run.cpuMs * LIMIT_PER_PILOT);
-    return { census: run.schedule.census(), timeLimitMs, livelockMs };
+    const identity = { fileSystem: run.fileSystem, hash: result.hash };
+    return { identity, census: run.schedule.census(), timeLimitMs, livelockMs };
   }
 
   async #execute(
@@ -188,5 +241,5 @@ export async function simulation(
       'this engine has no WebAssembly JavaScript Promise Integration (JSPI); use a current browser or Node.js, or start Node.js 24 with --experimental-wasm-jspi',
     );
   }
-  return new Simulator(await createSetup(options), hooks.onheartbeat);
+  return new Simulator(options, await createSetup(options), hooks.onheartbeat);
 }

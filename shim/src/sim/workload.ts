@@ -1,6 +1,5 @@
 /** A client in JavaScript that runs inside the simulation, on a node of its own. */
 import { sleep, within, type Clock } from '../host/clock.ts';
-import type { Host } from '../host/host.ts';
 import {
   socketConstructors,
   type SocketConstructors,
@@ -10,8 +9,12 @@ import { NetError } from '../net/errors.ts';
 import type { Stack } from '../net/stack.ts';
 import { connectSocket } from '../net/tcp/connect.ts';
 import { BufferedConnection, type SimConnection } from './connection.ts';
-import { explicitFaults, type ExplicitFaults } from './explicit-faults.ts';
+import type { ExplicitFaults } from './explicit-faults.ts';
 import type { Machine } from './machine.ts';
+import { boot, type Actions } from './recording/actions.ts';
+import { recordCalls, repeatCalls } from './recording/calls.ts';
+import { recordedRun, type Call, type Recording } from './recording/format.ts';
+import type { Run } from './run.ts';
 
 /** The time that an attempt to connect takes before it reaches the network, in milliseconds. */
 const CONNECT_MS = 0.1;
@@ -59,6 +62,9 @@ export interface World extends SocketConstructors {
   reachable(message: string): void;
 }
 
+/** The code of a workload. Only a built-in one looks at the run. */
+export type Workload = (world: World, run: Run) => Promise<void>;
+
 /** A workload that has started. */
 export interface RunningWorkload {
   /** Resolves at its end, also if it has failed the run. */
@@ -67,32 +73,37 @@ export interface RunningWorkload {
   stop(): void;
 }
 
-/** Starts a workload on its machine. */
+/**
+ * Starts a workload on its machine.
+ *
+ * @param calls - gets what it does
+ */
 export function startWorkload(
   machine: Machine,
-  workload: (world: World) => Promise<void>,
+  workload: Workload | Recording,
+  calls: Call[] | undefined,
 ): RunningWorkload {
   const { run } = machine;
-  const host = machine.createHost();
-  const stop = (): void => {
-    // The stack is left as it is: closing it would reject what the workload no longer waits for.
-    host.close();
-    run.network.powerOff(machine);
-  };
-  machine.record('start', 'start');
-  const ended = machine
-    .joinNetwork(host)
-    .then((stack) => workload(createWorld(machine, host, stack)))
-    .then(
-      () => machine.record('exit', 'status 0'),
-      (error: unknown) => run.fail(machine, describeError(error)),
-    )
-    .then(stop);
-  return { ended, stop };
+  const { actions: plain, ended, join } = boot(machine);
+  if (typeof workload === 'function') {
+    const actions = calls ? recordCalls(run, plain, calls) : plain;
+    void join(actions)
+      .then((stack) => workload(createWorld(machine, actions, stack), run))
+      .then(
+        () => actions.pass(),
+        (error: unknown) => actions.fail(describeError(error)),
+      )
+      .then(() => actions.end());
+  } else {
+    repeatCalls(run, plain, recordedRun(workload, run).calls);
+  }
+  return { ended, stop: plain.end };
 }
 
-function createWorld(machine: Machine, host: Host, stack: Stack): World {
+function createWorld(machine: Machine, actions: Actions, stack: Stack): World {
   const { run } = machine;
+  const { host } = stack;
+  const { kill, powerOff, partition, delay, reset, moveClock, heal } = actions;
   const { network } = run.setup;
   // As a program's timers do, these read the clock. So time passes in any loop of them, and the
   // run does not take the workload for deadlocked.
@@ -107,7 +118,7 @@ function createWorld(machine: Machine, host: Host, stack: Stack): World {
   return {
     ...socketConstructors(() => Promise.resolve(stack)),
     seed: run.seed,
-    faults: explicitFaults(run),
+    faults: { kill, powerOff, partition, delay, reset, moveClock, heal },
     now: () => run.now(),
     sleep: (ms) => sleep(clock, ms),
     within: (ms, promise) => within(clock, ms, promise),
@@ -132,19 +143,20 @@ function createWorld(machine: Machine, host: Host, stack: Stack): World {
         ...{ domain: `${network}.internal`, locks: run.network.directory.withListeners },
       }),
     onOutput: (listener) =>
-      run.lines.listen((line, node) => {
+      actions.listen((line, node) => {
         try {
-          if (node !== machine.name) listener(line, node);
+          listener(line, node);
         } catch (error) {
-          run.fail(machine, describeError(error));
+          actions.fail(describeError(error));
         }
       }),
-    log: (line) => machine.print('stdout', new TextEncoder().encode(`${line}\n`)),
+    // A caller in JavaScript can pass anything, and a recording needs the text.
+    log: (line: unknown) => actions.log(String(line)),
     always: (condition, message) => {
-      if (!condition) run.fail(machine, describeError(new Error(`always: ${message}`)));
+      if (!condition) actions.fail(describeError(new Error(`always: ${message}`)));
     },
-    sometimes: (condition, message) => run.cover(message, condition),
-    reachable: (message) => run.cover(message, true),
+    sometimes: (condition, message) => actions.cover(message, condition),
+    reachable: (message) => actions.cover(message, true),
   };
 }
 
@@ -153,7 +165,8 @@ function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at |@.*:\d+$/.test(line));
   const own = frames.filter(
-    (line) => !/node:internal|[\\/](sim[\\/][\w-]+\.ts|sim\.js):/.test(line),
+    (line) =>
+      !/node:internal|[\\/](sim[\\/][\w-]+\.ts|sim\.js|build[\\/]cli[\\/][\w-]+\.mjs):/.test(line),
   );
   return [error.message, ...own.map((line) => `    ${line.trim()}`)].join('\n');
 }

@@ -84,15 +84,16 @@ const operations: { [Name in Operation]: (given: Given<Name>) => Promise<Returne
 
   async open({ text, supplied }) {
     const file = readFailureFile(text);
-    if (file.hasWorkload) {
+    if (file.needsWorkload) {
       throw new Error(
-        'the run had a JavaScript workload, which the file does not contain; replay it from its test',
+        'the file has no recording of its JavaScript workload; replay it from its test, and save it again',
       );
     }
     const options = await file.options(supplied);
     current = { file, text, options, sim: await start(options) };
     const { seed, hash, backtab } = file;
-    return { nodes: options.nodes.map(({ name = '' }) => name), seed, hash, backtab };
+    const names = options.nodes.map(({ name = '' }) => name);
+    return { nodes: file.hasWorkload ? [...names, 'workload'] : names, seed, hash, backtab };
   },
 
   async replay() {

@@ -96,7 +96,7 @@ class Session {
   constructor(request: DebugRequest, lldb: string | undefined, savedHash: string | undefined) {
     this.#savedHash = savedHash;
     this.#lldb = lldb;
-    this.#output = new LiveOutput(request.simulation.nodes.length > 1);
+    this.#output = new LiveOutput(request.simulation);
     enableFeatures();
     const workerData: WorkerData = { ...request, shared: this.#shared, directory: this.#directory };
     this.#worker = new Worker(new URL('./debug-worker.mjs', import.meta.url), { workerData })

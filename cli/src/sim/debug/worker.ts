@@ -5,6 +5,7 @@ import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_thread
 import { simulation, SimulationError, type RunResult } from '../../../../shim/src/sim/index.ts';
 import { CoreModule, Watchdog } from '../../../../shim/src/tool.ts';
 import { shownEvents } from '../live-output.ts';
+import { offerLibrary } from '../workload-imports.ts';
 import { CodeMap } from './code-map.ts';
 import { Debuggee } from './debuggee.ts';
 import { Engine } from './engine.ts';
@@ -81,6 +82,7 @@ function pauseWhenStuck(debuggee: Debuggee): void {
 
 async function debug(): Promise<void> {
   let debuggee: Debuggee | undefined = undefined;
+  if (request.simulation.workload !== undefined) offerLibrary();
   const sim = await simulation(request.simulation, {
     onheartbeat() {
       if (Atomics.exchange(shared, INTERRUPTED, 0) !== 0) debuggee?.interrupt();

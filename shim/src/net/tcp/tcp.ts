@@ -85,12 +85,19 @@ type RemoteEnd =
   | 'caller'
   | undefined;
 
+/** What a node has ever tried. */
+export interface TcpUsage {
+  hasListened: boolean;
+  hasConnected: boolean;
+}
+
 /** TCP in one node: its sockets, their ports, and the connections that outlive them. */
 export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   readonly host: Host;
   /** Fires when a peer took something or a connection ended. */
   readonly progress = new Signal();
   readonly clients = new Clients();
+  readonly usage: TcpUsage = { hasListened: false, hasConnected: false };
   readonly #uplink: Uplink | undefined;
   readonly #counters: Counters;
   readonly #access: Access;
@@ -206,6 +213,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   }
 
   startListening(socket: TcpSocket, binding: Binding<TcpSocket>): Promise<void> | undefined {
+    this.usage.hasListened = true;
     this.#ports.checkShared(binding);
     const uplink = this.#uplink;
     const visible = uplink === undefined ? [] : announced(uplink, binding, this.#exposesLoopback);
@@ -249,6 +257,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   }
 
   startConnecting(socket: TcpSocket, remote: SocketAddress): Attempt {
+    this.usage.hasConnected = true;
     const host = this.#outside?.hostOf(remote);
     if (host !== undefined && this.#outside !== undefined) {
       return this.#connectOutside(this.#outside, host, socket, remote);

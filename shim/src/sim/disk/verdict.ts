@@ -1,5 +1,6 @@
 /** Finds out whether a failure with a power loss also happens under ext4's rules. */
 import { realHost } from '../engine.ts';
+import type { Recording } from '../recording/format.ts';
 import { hasFailed, type FailedRun, type RunResult } from '../result.ts';
 import { signatureOf } from '../shrink.ts';
 import type { SimFileSystem } from './choice.ts';
@@ -31,10 +32,18 @@ export async function tryExt4(
     request: Pick<RunOptions, 'faults' | 'fileSystem'> & { seed: number; isQuick: boolean },
   ) => Promise<RunResult>,
   failed: FailedRun,
+  recording?: Recording,
 ): Promise<Ext4Verdict | undefined> {
   if (powerLossesOf(failed).length === 0) return undefined;
   if (failed.fileSystem !== undefined) return { verdict: 'fails', runs: 0, run: failed };
   const { seed, faults } = failed;
+  if (recording !== undefined) {
+    const fileSystem = recording.runs[1]?.fileSystem;
+    const result = fileSystem && (await run({ seed, faults, fileSystem, isQuick: false }));
+    return (
+      recording.ext4 && { ...recording.ext4, ...(result && hasFailed(result) && { run: result }) }
+    );
+  }
   const clock = realHost();
   const deadline = clock.now() + trials.budgetMs;
   let other: FailedRun | undefined;

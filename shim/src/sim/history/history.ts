@@ -1,4 +1,5 @@
 import { checkLinearizability, type Operation, type SequentialModel } from './linearizability.ts';
+import { tally } from './tally.ts';
 
 /** An operation that has been sent. If neither method is called, its outcome is unknown. */
 export interface PendingOperation<Output> {
@@ -26,11 +27,14 @@ export class OperationHistory<State, Input, Output> {
 
   /** Records the start of an operation. Call it before the request is sent. */
   invoke(input: Input): PendingOperation<Output> {
+    tally.invoked++;
     const start = ++this.#events;
     this.#operations.set(start, { input, start });
     return {
-      ok: (output) =>
-        void this.#operations.set(start, { input, output, start, end: ++this.#events }),
+      ok: (output) => {
+        tally.completed++;
+        this.#operations.set(start, { input, output, start, end: ++this.#events });
+      },
       fail: () => void this.#operations.delete(start),
     };
   }

@@ -1,0 +1,99 @@
+/** The built-in workloads, and the warning about a search that has tested nothing. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import {
+  faultFamilies,
+  keyValueModel,
+  OperationHistory,
+  simulation,
+  type FaultFamily,
+  type SimulationOptions,
+  type World,
+} from '../../shim/src/sim/index.ts';
+import { longOnly } from '../support/settings.ts';
+import { cluster } from './proof/raftd.ts';
+import { root } from './proof/scenario.ts';
+import { buildRace } from './races/build.ts';
+import { alone, counting } from './subjects.ts';
+
+const program = await buildRace('http-store.c', '-O1');
+const stores = (...traits: string[]) =>
+  traits.map((each, index) => ({ name: `n${index + 1}`, program, args: [each] }));
+
+async function check(traits: string[], faults: FaultFamily[] = [], workload = 'http/kv/{key}') {
+  const sim = await simulation({ nodes: stores(...traits), faults, workload });
+  return await sim.check({ seeds: faults.length > 0 ? 10 : 1, jobs: 1 });
+}
+
+for (const traits of [['unframed unsure'], ['late chunked post', 'follower', 'replica']]) {
+  test(`a correct store passes: ${traits.join(', ')}`, longOnly, async () => {
+    assert.deepEqual((await check(traits, ['network', 'kill', 'power'])).empty, []);
+  });
+}
+
+test('examples/kv and raftd pass under all faults', longOnly, async () => {
+  const kv = { program: join(root, 'build/wasm/examples/kv/kv-server.wasm') };
+  for (const nodes of [[kv], cluster({}).nodes]) {
+    await (
+      await simulation({ nodes, faults: faultFamilies, workload: 'redis' })
+    ).check({ seeds: 10 });
+  }
+});
+
+test('a lost write is shown with the read that misses it', longOnly, () =>
+  assert.rejects(
+    check(['unsynced'], ['power']),
+    /has lost a write.*a write of.*a read returns.*power loss/s,
+  ),
+);
+
+test("a follower's stale read is found", longOnly, () =>
+  assert.rejects(check(['', 'stale follower']), /not linearizable.*n2 {2}a read returns no value/s),
+);
+
+test('a replica is read only if it is named', longOnly, async () => {
+  assert.match((await check(['', 'replica'])).untested.join(), /reads from n2: it takes no writes/);
+  await assert.rejects(check(['', 'replica'], [], 'http://n1,n2:8100/kv'), /not linearizable/);
+});
+
+test('a store must answer once the faults have ended', longOnly, () =>
+  assert.rejects(check(['fragile'], ['kill']), /does not recover.*n1:8100: status 503/s),
+);
+
+test('a store that takes no write is an error, with what each node did', longOnly, async () => {
+  await assert.rejects(
+    check(['', 'quitting'], [], 'http'),
+    /nothing was tested.*n1:8100: status 404 for PUT \/probe\n {4}n2 has exited/s,
+  );
+});
+
+test('a wrong name of a workload is refused', async () => {
+  for (const workload of ['redis:0', 'redis:65536', 'redis/0', 'http://n1,', 'http/a b']) {
+    await assert.rejects(check([''], [], workload), /is not valid; write it like/);
+  }
+  await assert.rejects(check([''], [], 'redis://db'), /names "db", which is no server/);
+  await assert.rejects(check([''], [], 'reddis'), /there is no workload "reddis"/);
+});
+
+test('a search says if its servers exited unused, or no client completed anything', async () => {
+  const signsOf = async (options: SimulationOptions): Promise<string> =>
+    (await (await simulation(options)).search({ seeds: 1 })).empty?.join() ?? '';
+  const workload = async (world: World): Promise<void> => {
+    await world.sleep(1000);
+    const connection = await world.connect('n1', 8100).catch(() => undefined);
+    await connection?.write('GET /kv/a HTTP/1.1\r\n\r\n');
+    await world.sleep(1000);
+  };
+  const failing = (world: World): Promise<void> => {
+    new OperationHistory(keyValueModel).invoke({ f: 'get' }).fail();
+    return workload(world);
+  };
+  assert.match(await signsOf({ nodes: stores('quitting') }), /^n1 exited before it served/);
+  assert.match(await signsOf({ nodes: stores('quitting'), workload }), /^n1 exited.*no client/);
+  assert.match(await signsOf({ nodes: stores('busy'), workload }), /^no client completed/);
+  assert.match(await signsOf({ nodes: stores(''), workload: failing }), /^no client completed/);
+  assert.equal(await signsOf({ nodes: stores(''), workload }), '');
+  assert.equal(await signsOf({ nodes: counting('correct') }), '');
+  assert.equal(await signsOf({ nodes: alone('clocks') }), '');
+});
