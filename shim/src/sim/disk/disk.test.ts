@@ -32,7 +32,9 @@ for (const seed of seeds(6)) {
       for (let step = 0; step < 40; step++) await workload.step();
       assert.equal(await describeDisk(machine.simDisk.view(testHost)), workload.describe());
       const kind = machine.random.pick(['kill', 'synced', 'power'] as const);
-      if (kind === 'synced') await machine.root.sync();
+      // On ext4, waiting for the write-back is as good as a sync.
+      if (kind === 'synced' && seed % 2 && round % 2) machine.timeMs += 35_000;
+      else if (kind === 'synced') await machine.root.sync();
       await machine.crash(kind === 'kill' ? kind : 'power');
       if (kind !== 'power') assert.equal(await describeDisk(machine.disk), workload.describe());
       await workload.adopt(machine.disk);

@@ -20,6 +20,7 @@ export function tearExt4File(
   const committed = countBefore(changes, marks.committed);
   const written = countBefore(changes, marks.written);
   const ordered = orderedPages(stored, changes.slice(0, committed), wanted, marks);
+  const zeroed = zeroedPages(stored.size, changes.slice(0, committed));
   const contents = stored.copy();
   const [sectors, lost] = [new Set<number>(), new Set<number>()];
   let [size, cachedSize] = [stored.size, stored.size];
@@ -31,12 +32,13 @@ export function tearExt4File(
         const [page, end] = [Math.floor(offset / PAGE_SIZE), offset + part.length];
         const isOrdered = !change.isZeroing && index < Math.max(written, ordered.get(page) ?? 0);
         const isInPlace = contents.hasBlock(page) && offset < pageEnd(truncatedAt);
+        if (isOrdered && !isInPlace) size = Math.max(size, Math.min(pageEnd(end), change.size));
         // An append within the last block journals the size at once, and does not wait for the data.
-        const growsInPlace = isInPlace && index < committed && end > cachedSize;
-        if (isOrdered || growsInPlace) size = Math.max(size, end);
+        const isAtEnd = end > cachedSize || end === change.size;
+        if (isInPlace && isAtEnd && index < committed) size = Math.max(size, end);
         sectors.add(sector);
-        if (isOrdered || (isInPlace && index < wanted.progress(sector)))
-          contents.write(offset, part);
+        const progress = Math.max(wanted.progress(sector), zeroed.has(page) ? committed : 0);
+        if (isOrdered || (isInPlace && index < progress)) contents.write(offset, part);
         else lost.add(sector);
       });
     } else if (index < committed) {
@@ -87,17 +89,23 @@ function orderedPages(
       whole = Math.min(whole, index);
     });
   }
-  whole = Math.max(whole, countBefore(changes, allocated));
+  const forced = countBefore(changes, allocated);
   const stop = [...lacking].reduce((least, page) => Math.min(least, page), Infinity);
   const ordered = new Map<number, number>();
   for (const page of writesByUnit(changes, PAGE_SIZE).keys()) {
-    if (!isOverwritten(page)) ordered.set(page, page < stop ? Math.max(whole, partial) : whole);
-  }
-  // The commit of a truncation waits for the block whose rest it has zeroed.
-  for (const [index, change] of changes.entries()) {
-    if (change.bytes === undefined || !change.isZeroing) continue;
-    const page = Math.floor(change.offset / PAGE_SIZE);
-    ordered.set(page, Math.max(index, ordered.get(page) ?? 0));
+    const chosen = page < stop ? partial : whole;
+    ordered.set(page, isOverwritten(page) ? forced : Math.max(forced, chosen));
   }
   return ordered;
+}
+
+/** A truncation, or a write behind a gap, zeroes the rest of the last block. The commit waits for that block. */
+function zeroedPages(storedSize: number, changes: readonly Change[]): Set<number> {
+  const pages = new Set<number>();
+  for (const [index, change] of changes.entries()) {
+    const end = Math.min(changes[index - 1]?.size ?? storedSize, change.size);
+    const zeroes = change.bytes === undefined || change.offset > end;
+    if (zeroes && end % PAGE_SIZE !== 0) pages.add(Math.floor(end / PAGE_SIZE));
+  }
+  return pages;
 }

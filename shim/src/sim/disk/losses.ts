@@ -23,6 +23,9 @@ export type LossRule = keyof typeof lossRules;
 /** What a report says of a power loss that had nothing to take. */
 export const ALL_DURABLE = 'loses nothing, since all changes were durable';
 
+/** What a report says of bytes that a file still has, without their data. */
+export const ZEROS = 'read as zeros';
+
 /** The most ranges of bytes in one line. */
 const RANGES_PER_LINE = 4;
 
@@ -70,7 +73,7 @@ export function explainFile(
   }
   const ranges: { first: number; last: number; readonly fate: string }[] = [];
   for (const { first, last, isZeros } of differences(before, after)) {
-    const fate = `${isZeros ? 'read as zeros' : 'have earlier contents'} ${tagOf(ruleAt(first))}`;
+    const fate = `${isZeros ? ZEROS : 'have earlier contents'} ${tagOf(ruleAt(first))}`;
     const previous = ranges.at(-1);
     // Some bytes of a lost write are equal to the old ones by chance.
     if (previous?.fate === fate && first - previous.last <= SECTOR_SIZE) previous.last = last;

@@ -2,10 +2,10 @@
 import { realHost } from '../engine.ts';
 import type { Recording } from '../recording/format.ts';
 import { hasFailed, type FailedRun, type RunResult } from '../result.ts';
+import type { RunOptions } from '../run-options.ts';
 import { signatureOf } from '../shrink.ts';
 import type { SimFileSystem } from './choice.ts';
-import { ALL_DURABLE, lossRules, tagOf } from './losses.ts';
-import type { RunOptions } from '../run-options.ts';
+import { ALL_DURABLE, lossRules, tagOf, ZEROS } from './losses.ts';
 
 /** After the least number of runs, no more start once this much real time has passed. */
 const trials = { least: 4, most: 64, budgetMs: 10_000 };
@@ -46,15 +46,19 @@ export async function tryExt4(
   }
   const clock = realHost();
   const deadline = clock.now() + trials.budgetMs;
+  const isSame = ({ failure }: FailedRun): boolean =>
+    signatureOf(failure) === signatureOf(failed.failure);
   let other: FailedRun | undefined;
   let runs = 0;
   while (runs < trials.least || (runs < trials.most && clock.now() < deadline)) {
     const fileSystem: SimFileSystem = runs === 0 ? 'ext4' : `ext4:${runs}`;
-    const result = await run({ seed, faults, fileSystem, isQuick: false });
-    runs++;
+    const request = { seed, faults, fileSystem, isQuick: runs++ > 0 };
+    let result = await run(request);
+    if (hasFailed(result) && request.isQuick && (isSame(result) || other === undefined)) {
+      result = await run({ ...request, isQuick: false });
+    }
     if (hasFailed(result)) {
-      const isSame = signatureOf(result.failure) === signatureOf(failed.failure);
-      if (isSame) return { verdict: 'fails', runs, run: result };
+      if (isSame(result)) return { verdict: 'fails', runs, run: result };
       other ??= result;
     }
     if (runs === 1 && powerLossesOf(result).every((detail) => detail.includes(ALL_DURABLE))) {
@@ -77,6 +81,11 @@ export function powerLossSections(run: FailedRun, ext4: Ext4Verdict | undefined)
   const verdict = run.fileSystem
     ? ["The failure happens under ext4's rules (data=ordered), which this run has used."]
     : verdictLines(ext4);
+  if (ext4?.verdict === 'not-found' && details.some((detail) => detail.includes(ZEROS))) {
+    verdict.push(
+      'With its default dioread_nolock, ext4 can leave zeros in new blocks, which these rules omit.',
+    );
+  }
   return [[...verdict, ...rules].join('\n')];
 }
 

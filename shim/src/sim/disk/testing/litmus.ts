@@ -132,6 +132,12 @@ export const litmusTests: readonly Litmus[] = [
     states: ['f=', 'f=4096n', 'f=5000n'],
   },
   {
+    name: 'write-back follows the offsets, and journals sizes at the ends of blocks',
+    files: { f: '' },
+    script: 'write f 4096 1; write f 0 1',
+    states: ['f=', 'f=4096_,n', 'f=n,4095_', 'f=n,4095_,n'],
+  },
+  {
     name: 'an append within the last block can leave zeros',
     files: { f: 'o' },
     script: 'write f 1 2',
@@ -178,6 +184,12 @@ export const litmusTests: readonly Litmus[] = [
     files: { f: 'ooo' },
     script: 'truncate f 1',
     states: ['f=3o', 'f=o', 'f=o,2_'],
+  },
+  {
+    name: 'the commit of a new size waits for the block at the old end',
+    files: { f: 'o' },
+    script: 'write f 1 1; truncate f 3; syncdir .',
+    states: ['f=o,n,_'],
   },
   {
     name: 'the journal commits after 5 seconds',
