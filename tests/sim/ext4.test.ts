@@ -11,6 +11,7 @@ import {
   type SimulationOptions,
 } from '../../shim/src/sim/index.ts';
 import { longOnly } from '../support/settings.ts';
+import { buildRace } from './races/build.ts';
 
 const program = wasm('disk-bugs');
 
@@ -20,6 +21,42 @@ const simulate = (name: string, more: Partial<SimulationOptions> = {}, twin = 'b
     faults: ['power'],
     ...more,
   });
+
+for (const [calls, expected] of Object.entries({
+  truncate: ['', 'new', 'old'],
+  'truncate commit': ['new'],
+  'unclosed commit': ['', 'new'],
+  'unlink truncate commit': ['', 'new'],
+  rename: ['new', 'old'],
+  'unlink rename commit': ['', 'new'],
+  append: ['old', 'old___', 'oldnew'],
+  'fallocate commit': ['old__'],
+  'unlink fsync': ['none'],
+  'unlink O_SYNC': ['none'],
+  'unlink fdatasync': ['none', 'old'],
+  'unlink O_DSYNC': ['none', 'old'],
+})) {
+  test(`what ext4 leaves of a program's calls: ${calls}`, longOnly, async () => {
+    const node = {
+      program: await buildRace('litmus.c', '-O1'),
+      args: calls.split(' '),
+      files: { '/f': 'old' },
+    };
+    const sim = await simulation({ nodes: [node], fileSystem: 'ext4' });
+    const states = new Set<string>();
+    for (let seed = 1; seed <= 40; seed++) {
+      let state = '';
+      const { failure } = await sim.run(seed, {
+        onevent: ({ type, bytes }) => {
+          if (type === 'stdout') state += new TextDecoder().decode(bytes);
+        },
+      });
+      assert.equal(failure, undefined);
+      states.add(state);
+    }
+    assert.deepEqual([...states].sort(), expected);
+  });
+}
 
 test('a failure that also happens on ext4 comes with a run that replays', async () => {
   const sim = await simulate('missing-directory-sync');

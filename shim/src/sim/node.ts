@@ -40,9 +40,6 @@ const WORKLOAD_DELAY_MS = 10;
 /** What a program may write at once. Its output never blocks. */
 const OUTPUT_ROOM = 1 << 20;
 
-/** How many of a power loss's effects a report lists. */
-const MOST_LOSSES = 8;
-
 const SIGABRT = 6;
 
 /** The default reason of an abort would capture a stack each time. */
@@ -530,7 +527,5 @@ export class ProgramNode extends Machine {
 
 /** The lines below a power loss in a report. */
 export function formatLosses(losses: readonly string[]): string {
-  const more = losses.length - MOST_LOSSES;
-  const lines = more > 1 ? [...losses.slice(0, MOST_LOSSES), `… and ${more} more losses`] : losses;
-  return lines.map((line) => FAULT_INDENT + line).join('\n');
+  return losses.map((line) => FAULT_INDENT + line).join('\n');
 }

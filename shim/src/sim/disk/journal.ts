@@ -121,6 +121,7 @@ export class Journal {
   }
 
   #allocate(file: FileNode): void {
+    if (file.data.metadataMark() === 0) return;
     this.touch(file);
     const { allocations } = this.#stateOf(file);
     while ((allocations[1] ?? Infinity) < this.#committed) allocations.shift();
