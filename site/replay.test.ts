@@ -87,6 +87,25 @@ test('a JavaScript workload is replayed from its recording, in a lane of its own
   await shows(page, '[name="node"]', 'workload');
 });
 
+test('a compiled workload is replayed with its faults and its history', async () => {
+  const scripted = await buildRace('../scripted/subject.c', '-O0');
+  const args = ['power-off store\ninvoke 1 get k\nok 1 unwritten\n'];
+  const sim = await simulation({
+    nodes: [
+      { name: 'store', program: scripted, args: ['sleep', '9'] },
+      { name: 'client', program: scripted, args, workload: true },
+    ],
+  });
+  const { finding } = await sim.search();
+  assert(finding);
+  await open();
+  await choose('failure.json', await sim.failureFile(finding.shrunk));
+  await partShows('verdict', `the hash is ${finding.shrunk.hash} again`);
+  await partShows('report', 'the history is not linearizable');
+  await partShows('event', 'power loss');
+  await shows(page, '[role="listbox"]', 'ok 1 unwritten');
+});
+
 test('a file is replayed with its hash, and each step has its own disk and system calls', async () => {
   await open();
   // Tools such as `jq -S` move the key `format` behind the programs.
