@@ -18,14 +18,15 @@ export interface Section {
   readonly head: number;
 }
 
-/** Breaks a line at spaces, and indents its continuations. */
+/** Breaks a line between clauses or words, and indents its continuations. */
 export function wrap(line: string): string[] {
   if (line.length <= REPORT_WIDTH) return [line];
   const indent = ' '.repeat(Math.min(depthOf(line), REPORT_WIDTH / 4));
   const room = REPORT_WIDTH - indent.length - 2;
   const lines: string[] = [];
   for (let rest = line.trim(); rest !== '';) {
-    const space = rest.length <= room ? room : rest.lastIndexOf(' ', room);
+    const clause = /^.{40,}[;:.](?= )/.exec(rest.slice(0, room))?.[0].length;
+    const space = rest.length <= room ? room : (clause ?? rest.lastIndexOf(' ', room));
     const end = space > 0 ? space : room - Number(!rest.slice(0, room).isWellFormed());
     lines.push(`${indent}${lines.length > 0 ? '  ' : ''}${rest.slice(0, end)}`);
     rest = rest.slice(end).trimStart();

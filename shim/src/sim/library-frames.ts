@@ -3,7 +3,7 @@
 /** A frame of ours or of a sanitizer, with its indentation. */
 const FRAME = /^( +)(?:at|#\d+ 0x[\da-f]+ in) /;
 
-const LIBRARY = new RegExp(
+const library = new RegExp(
   [
     // C++ and Rust by name, also after a return type
     String.raw`^(<&?(mut |dyn )?|[\w:*& ]+ )?(std|core|alloc|test|tokio|testing|Catch|doctest)::`,
@@ -18,7 +18,7 @@ const LIBRARY = new RegExp(
 
 /** Whether a line is a frame of a standard library, a runtime or a test framework. */
 export function isLibraryFrame(line: string): boolean {
-  return FRAME.test(line) && LIBRARY.test(line.replace(FRAME, ''));
+  return FRAME.test(line) && library.test(line.replace(FRAME, ''));
 }
 
 /** Replaces each series of such frames with its count, and the function that the program has called. */
