@@ -267,7 +267,8 @@ class SimCommand {
         }
       : undefined;
     if (finding !== undefined) await printLines(this.#reportLines(finding));
-    if (finding && !isSameRun && this.#options.save) this.#failureFile = await this.#save(finding);
+    if (finding && !isSameRun && this.#options.save)
+      this.#failureFile = await this.#save(finding, 'ext4');
     if (isSameRun && result.hash !== file.hash) {
       report(
         `the replay differs from the saved run, whose hash is ${file.hash}; it was saved by backtab ${file.backtab}, this is ${version}, and a seed belongs to one build`,

@@ -11,7 +11,7 @@ import { PAGE_SIZE, pageEnd, type Contents, type PageRange } from './contents.ts
 import { tearExt4File } from './ext4-file.ts';
 import type { FileMarks } from './journal.ts';
 import { explainFile, type Loss, type LossRule } from './losses.ts';
-import { countBefore, nextNumber } from './order.ts';
+import { countBefore, type Order } from './order.ts';
 import { chooseOutcome, tearFile, type Outcome } from './torn-file.ts';
 
 /** Beyond these, the older half of a file's changes is written back, which bounds the memory. */
@@ -74,24 +74,25 @@ export class CachedFile {
   }
 
   /** Keeps `bytes`, which must not change afterwards. */
-  write(offset: number, bytes: Uint8Array, isZeroing = false): void {
+  write(order: Order, offset: number, bytes: Uint8Array, isZeroing = false): void {
     const size = Math.max(this.#cached.size, offset + bytes.length);
     const write = { offset, bytes, size, isZeroing };
-    if (this.#forgotten.size !== 0) forEachUnit(write, PAGE_SIZE, (page) => this.#dirtyAgain(page));
+    if (this.#forgotten.size !== 0)
+      forEachUnit(write, PAGE_SIZE, (page) => this.#dirtyAgain(order, page));
     this.#cached.write(offset, bytes);
-    this.#add(write);
+    this.#add(order, write);
     this.lastWrite = { begin: offset - (offset % PAGE_SIZE), end: pageEnd(offset + bytes.length) };
   }
 
-  resize(size: number): void {
+  resize(order: Order, size: number): void {
     const before = this.#cached.size;
     if (size === before) return;
     // Linux zeroes the rest of the last page, which is written back like other data.
     const rest = Math.min(before, pageEnd(size)) - size;
-    if (rest > 0) this.write(size, new Uint8Array(rest), true);
+    if (rest > 0) this.write(order, size, new Uint8Array(rest), true);
     for (const page of this.#forgotten) if (page * PAGE_SIZE >= size) this.#forgotten.delete(page);
     this.#cached.resize(size);
-    this.#add({ size });
+    this.#add(order, { size });
   }
 
   /**
@@ -203,9 +204,9 @@ export class CachedFile {
   }
 
   /** A write to any part of a forgotten page makes all of it dirty. */
-  #dirtyAgain(page: number): void {
+  #dirtyAgain(order: Order, page: number): void {
     if (!this.#forgotten.delete(page)) return;
-    this.#add({
+    this.#add(order, {
       offset: page * PAGE_SIZE,
       bytes: this.#cached.page(page),
       size: this.#cached.size,
@@ -213,8 +214,8 @@ export class CachedFile {
     });
   }
 
-  #add(change: Change): void {
-    const count = this.#changes.push({ number: nextNumber(), ...change });
+  #add(order: Order, change: Change): void {
+    const count = this.#changes.push({ number: order.next(), ...change });
     this.#changedBytes += change.bytes?.length ?? 0;
     if (count > MAX_CHANGES || this.#changedBytes > MAX_CHANGED_BYTES) {
       this.spilled = this.#changes[count >> 1]?.number ?? 0;

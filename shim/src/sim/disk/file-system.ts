@@ -3,11 +3,12 @@ import { DiskImage, durableCopy } from './image.ts';
 import type { Journal } from './journal.ts';
 import { Names } from './names.ts';
 import { buildTree, type FileNode, type InodeTree } from './node.ts';
-import { currentMark } from './order.ts';
+import { Order } from './order.ts';
 
 /** What Linux keeps of a disk while programs come and go: the device and the page cache. */
 export class FileSystem {
   readonly root: FileNode;
+  readonly order = new Order();
   readonly names = new Names();
   /** The files that may differ from the device, apart from those that are deleted and closed. */
   readonly changed = new Set<FileNode>();
@@ -61,7 +62,7 @@ export class FileSystem {
 
   /** Begins `sync`, and returns the function that completes it. */
   beginSync(): () => void {
-    const [mark, files] = [currentMark(), [...this.changed]];
+    const [mark, files] = [this.order.mark, [...this.changed]];
     return () => {
       this.journal?.commit(mark);
       this.names.writeBack(mark);

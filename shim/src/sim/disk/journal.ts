@@ -4,7 +4,7 @@
  */
 import type { Binding } from './names.ts';
 import type { FileNode } from './node.ts';
-import { currentMark, nextNumber } from './order.ts';
+import type { Order } from './order.ts';
 
 /** The default of the mount option `commit`. */
 const COMMIT_MS = 5000;
@@ -33,6 +33,7 @@ interface InodeState {
 
 /** The journal of one disk, until a power loss. It is told of each change just before that happens. */
 export class Journal {
+  readonly #order: Order;
   readonly #now: () => number;
   readonly #inodes = new WeakMap<FileNode, InodeState>();
   /** When each file became dirty, the oldest first. */
@@ -40,12 +41,11 @@ export class Journal {
   /** The files that have been truncated to nothing, and not closed since. */
   readonly #emptied = new Set<FileNode>();
   #committed = 0;
-  /** The number of the latest change. */
-  #latest = 0;
   /** When the running transaction began. */
   #runningSinceMs = Infinity;
 
-  constructor(now: () => number) {
+  constructor(order: Order, now: () => number) {
+    this.#order = order;
     this.#now = now;
   }
 
@@ -64,19 +64,19 @@ export class Journal {
 
   commit(mark: number): void {
     this.#committed = Math.max(this.#committed, mark);
-    if (mark > this.#latest) this.#runningSinceMs = Infinity;
+    if (mark === this.#order.mark) this.#runningSinceMs = Infinity;
   }
 
   /** Any change of an inode, if only of its times. */
   touch(node: FileNode): void {
     this.#runTimers();
     this.#runningSinceMs = Math.min(this.#runningSinceMs, this.#now());
-    this.#stateOf(node).changed = this.#latest = nextNumber();
+    this.#stateOf(node).changed = this.#order.next();
   }
 
   create(node: FileNode): void {
     this.touch(node);
-    this.#stateOf(node).created = nextNumber();
+    this.#stateOf(node).created = this.#order.next();
   }
 
   write(file: FileNode): void {
@@ -125,18 +125,18 @@ export class Journal {
     this.touch(file);
     const { allocations } = this.#stateOf(file);
     while ((allocations[1] ?? Infinity) < this.#committed) allocations.shift();
-    allocations.push(nextNumber());
+    allocations.push(this.#order.next());
   }
 
   /** Each change calls this first, so a timer that has expired covers all changes so far. */
   #runTimers(): void {
     const now = this.#now();
-    if (now - this.#runningSinceMs >= COMMIT_MS) this.commit(currentMark());
+    if (now - this.#runningSinceMs >= COMMIT_MS) this.commit(this.#order.mark);
     for (const [file, sinceMs] of this.#dirtySinceMs) {
       if (now - sinceMs < WRITE_BACK_MS) break;
       this.#dirtySinceMs.delete(file);
-      this.#stateOf(file).written = currentMark();
-      if (file.data.metadataMark() !== 0) this.commit(currentMark());
+      this.#stateOf(file).written = this.#order.mark;
+      if (file.data.metadataMark() !== 0) this.commit(this.#order.mark);
     }
   }
 

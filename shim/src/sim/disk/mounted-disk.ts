@@ -64,7 +64,7 @@ export class MountedDisk extends Disk {
     const copy = bytes.slice();
     const apply = (part = copy): void => {
       fileSystem.journal?.write(node);
-      node.data.write(offset, part);
+      node.data.write(fileSystem.order, offset, part);
       this.#dataChanged(file, node);
       life.node.record('write', `${path}: ${part.length} bytes at ${offset}`, part);
       life.ondiskcall?.(pending ? 'store' : 'write', [path], part.length);
@@ -98,7 +98,7 @@ export class MountedDisk extends Disk {
     const { life, fileSystem } = this.#parts;
     const node = this.#nodeOf(file);
     fileSystem.journal?.truncate(node, size);
-    node.data.resize(size);
+    node.data.resize(fileSystem.order, size);
     this.#dataChanged(file, node);
     life.node.record('write', `${fileSystem.pathOf(node)}: size ${size}`);
     life.ondiskcall?.('truncate', [fileSystem.pathOf(node)]);
@@ -240,7 +240,7 @@ export class MountedDisk extends Disk {
     const paths = bindings.map(({ directory, name }) => fileSystem.pathOf(directory, name));
     const text = `${call} ${paths.join(' to ')}`;
     fileSystem.journal?.changeNames(call, bindings);
-    fileSystem.names.add(text, bindings);
+    fileSystem.names.add(fileSystem.order.next(), text, bindings);
     for (const { directory, name, before, after } of bindings) {
       if (after !== undefined) after.place = { directory, name };
       if (before?.inode.freed === true) fileSystem.changed.delete(before);

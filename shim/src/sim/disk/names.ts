@@ -4,7 +4,6 @@
  */
 import type { Random } from '../random.ts';
 import type { FileNode } from './node.ts';
-import { nextNumber } from './order.ts';
 
 /** Beyond this many, the older half of the changes is written back. */
 const MAX_CHANGES = 1024;
@@ -42,11 +41,11 @@ export class Names {
     return this.#changes.filter(({ number }) => number >= mark).map(({ text }) => text);
   }
 
-  add(text: string, bindings: readonly Binding[]): void {
+  add(number: number, text: string, bindings: readonly Binding[]): void {
     const keys = bindings.flatMap(({ directory, before, after }) =>
       [directory.inode.ino, before, after].filter((key) => key !== undefined),
     );
-    const count = this.#changes.push({ number: nextNumber(), text, bindings, keys });
+    const count = this.#changes.push({ number, text, bindings, keys });
     if (count > MAX_CHANGES) this.#store((_, index) => index < count >> 1);
   }
 

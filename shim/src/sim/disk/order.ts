@@ -1,17 +1,16 @@
-/**
- * Numbers the changes of files and names in the order in which they happen. Numbers are only compared,
- * so all disks and runs can share the counter.
- */
-let count = 0;
+/** Numbers the changes of one disk's files and names in the order in which they happen. */
+export class Order {
+  #count = 0;
 
-/** The number of a change that happens now. */
-export function nextNumber(): number {
-  return count++;
-}
+  /** Stands for the changes so far, whose numbers are all below it. */
+  get mark(): number {
+    return this.#count;
+  }
 
-/** Stands for the changes so far, whose numbers are all below it. */
-export function currentMark(): number {
-  return count;
+  /** The number of a change that happens now. */
+  next(): number {
+    return this.#count++;
+  }
 }
 
 /** How many changes of an ordered list precede a mark. */

@@ -4,7 +4,6 @@ import type { FileSystem } from './file-system.ts';
 import type { Journal } from './journal.ts';
 import { simpleLoss, type Loss } from './losses.ts';
 import type { FileNode } from './node.ts';
-import { currentMark } from './order.ts';
 import type { Outcome } from './torn-file.ts';
 
 /** The first outcomes of `ext4:N`. Random choices for several files would rarely agree on them. */
@@ -44,7 +43,7 @@ export function loseExt4Power(
   if (extreme === undefined) names.keepSome(random);
   // The last commit lies behind each name that survives, and before the first that does not.
   const earliest = extreme?.keepsMetadata
-    ? currentMark()
+    ? fileSystem.order.mark
     : Math.max(journal.committed, names.storedMark);
   names.writeBack(earliest);
   const latest = names.firstUnsynced;

@@ -5,7 +5,6 @@ import type { PageRange } from './contents.ts';
 import type { DiskFaults, SyncFailure } from './faults.ts';
 import type { FileSystem } from './file-system.ts';
 import type { FileNode } from './node.ts';
-import { currentMark } from './order.ts';
 
 /** What the parts of a disk that is mounted for one life share. */
 export interface MountParts {
@@ -55,7 +54,7 @@ export class OpenFile implements Syncable {
     if (failure === undefined) life.diskErrors.succeeded('sync', path);
     const isDirectory = node.inode.type === 'directory';
     // An fsync does not cover what is written while it waits.
-    const mark = currentMark();
+    const { mark } = fileSystem.order;
     const commits = fileSystem.journal?.isCommittedBy(node, isDataOnly) === true;
     const reported = this.#reportedErrors;
     const what = range ? `${path} from ${range.begin} to ${range.end}` : path;

@@ -20,7 +20,7 @@ export async function runScript(machine: Machine, script: string): Promise<void>
       else if (call === 'truncate') await file.setSize(Number(first));
       else if (call === 'fsync') await file.sync();
       else if (call === 'fdatasync') await file.syncData();
-      else if (call === 'close') file[Symbol.dispose]();
+      else if (call === 'close') file[Symbol.dispose]?.();
       else if (call !== 'create') throw new Error(`unknown call in "${line}"`);
     }
   }
