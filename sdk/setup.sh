@@ -32,6 +32,7 @@
 #   migration-tools  those of Debian, with which a test compares the option init
 #   actionlint    the checker of the hosted CI workflow
 #   strace        shows a test which files the browsers flush
+#   gdb, etcd-3.5  for the native checks of `make sim-proof`
 #   grpc          gRPC's native generators and a client
 #   uv            the installer of Python libraries that the docs use
 #   conda, newcomer   what `make minimal` and `make newcomer` need

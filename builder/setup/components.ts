@@ -47,8 +47,8 @@ function downloaded(part: string, what: string, fill: Step<unknown>): Step {
 }
 
 /** Installed, a server would start as a service, and the source of etcd would bring 150 packages. */
-function unpacked(part: string, name = part): Step {
-  const request = { name, release: 'installed', isBinary: true };
+function unpacked(part: string, name = part, release = 'installed'): Step {
+  const request = { name, release, isBinary: true };
   return downloaded(part, name, (steps) => steps.fetch(part, request));
 }
 
@@ -197,6 +197,7 @@ const goCode = '/usr/share/gocode/src/github.com';
 /** In the order of installation. */
 export const developmentComponents: Record<string, Component> = {
   cmake: { needs: () => absent('cmake') },
+  gdb: { needs: () => absent('gdb') },
   strace: { needs: () => absent('strace') },
   tests: {
     async needs(steps) {
@@ -238,6 +239,7 @@ export const developmentComponents: Record<string, Component> = {
         python3-psycopg2=/usr/lib/python3/dist-packages/psycopg2`),
   },
   'etcd-server': { install: unpacked('etcd-server') },
+  'etcd-3.5': { install: unpacked('etcd-3.5', 'etcd-server', 'trixie') },
   etcd: {
     needs: () =>
       absent(`golang-go=/usr/bin/go golang-github-gogo-protobuf-dev=${goCode}/gogo/protobuf/proto

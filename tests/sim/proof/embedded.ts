@@ -10,7 +10,7 @@ const ENTRIES = 20;
  *
  * @param isDurable - whether a lost commit fails the run, and not only a corrupt database
  */
-function followLedger(
+export function followLedger(
   world: World,
   commit: RegExp,
   count: number,

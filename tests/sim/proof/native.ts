@@ -1,7 +1,8 @@
 /** The recipe of docs/guide/confirm-on-linux.md, for the native checks of scenarios. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from './scenario.ts';
+import { root, type Confirmation } from './scenario.ts';
 
 const TIMEOUT_MS = 120_000;
 
@@ -17,6 +18,14 @@ export function crashesOf(file: string, directory: string): string[] {
 export function runUntilKill(crash: string, command: readonly string[], cwd: string): string {
   const options = { cwd, encoding: 'utf8', stdio: 'pipe', timeout: TIMEOUT_MS } as const;
   return execFileSync('sh', [join(crash, 'kill.sh'), ...command], options);
+}
+
+/** The directory with what the last crash leaves. If that is a kill, the command writes the files itself. */
+export function afterLastCrash({ file, directory }: Confirmation, command: readonly string[]): string {
+  const crash = crashesOf(file, directory).at(-1) ?? '';
+  if (!existsSync(join(crash, 'before'))) return join(crash, 'after');
+  runUntilKill(crash, command, join(crash, 'before'));
+  return join(crash, 'before');
 }
 
 /** All that a command prints, whatever its status. */

@@ -43,7 +43,7 @@ export interface Confirmation {
 
 /** The report of a run as it is, without shrinking. */
 export function reportOf(run: FailedRun): string {
-  return formatReport({ original: run, shrunk: run, isReplayable: true });
+  return formatReport({ original: run, shrunk: run, isReplayable: true }, { full: true });
 }
 
 /** Runs a program without faults, and returns the files that it leaves at and below these paths. */

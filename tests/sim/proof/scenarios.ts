@@ -1,5 +1,7 @@
 import { embeddedScenarios } from './embedded.ts';
+import { etcdBootstrap } from './etcd-bootstrap.ts';
 import { etcdScenarios } from './etcd.ts';
+import { goScenarios } from './go-stores.ts';
 import { postgresScenarios } from './postgres.ts';
 import { raftdScenarios } from './raftd.ts';
 import { redisScenarios } from './redis.ts';
@@ -10,7 +12,9 @@ import type { Scenario } from './scenario.ts';
 export const scenarios: readonly Scenario[] = [
   ...embeddedScenarios,
   ...redisScenarios,
+  ...goScenarios,
   ...postgresScenarios,
+  etcdBootstrap,
   ...etcdScenarios,
   ...raftdScenarios,
   ...sanitized([...embeddedScenarios, ...redisScenarios, ...raftdScenarios]),
