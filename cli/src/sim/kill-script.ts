@@ -59,6 +59,7 @@ after() {
   while [ "$left" -gt 0 ]; do
     read -r pid line || { echo "kill.sh: the program ended $left short of: $*"; exit 1; }
     case $line in
+    *'<unfinished ...>') read -r rest; line=$line$rest ;;
     '--- SIGSTOP '*) eval "held$pid=1" ;;
     '--- stopped '*) [ $((held$pid)) = 0 ] || { unset "held$pid"; kill -CONT "$pid"; } ;;
     esac
