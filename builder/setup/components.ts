@@ -48,8 +48,8 @@ function downloaded(part: string, what: string, fill: Step<unknown>, pins = {}):
 }
 
 /** Installed, a server would start as a service, and the source of etcd would bring 150 packages. */
-function unpacked(part: string, name = part): Step {
-  const request = { name, release: 'installed', isBinary: true };
+function unpacked(part: string, name = part, release = 'installed'): Step {
+  const request = { name, release, isBinary: true };
   return downloaded(part, name, (steps) => steps.fetch(part, request));
 }
 
@@ -99,6 +99,12 @@ export const closures = {
     'badger',
     'golang-github-dgraph-io-badger-dev',
     /^golang-.*(dgraph.*|xxhash.*|farm|humanize|google-protobuf|flatbuffers|compress|x-(net|sys)|otel|auto-sdk|logr-.*)-dev/,
+  ),
+  goStores: closure(
+    'go-stores',
+    `golang-github-coreos-bbolt-dev golang-github-syndtr-goleveldb-dev golang-github-tidwall-buntdb-dev
+    golang-github-tidwall-wal-dev golang-github-hashicorp-raft-dev`,
+    /^golang-.*(bbolt|goleveldb|snappy|tidwall-.*|armon-go-metrics|hashicorp-(raft|go-hclog|go-msgpack|go-immutable-radix|golang-lru)|fatih-color|colorable|isatty)-dev/,
   ),
   goSqlite,
   crates: closure(
@@ -194,6 +200,7 @@ const goCode = '/usr/share/gocode/src/github.com';
 /** In the order of installation. */
 export const developmentComponents: Record<string, Component> = {
   cmake: { needs: () => absent('cmake') },
+  gdb: { needs: () => absent('gdb') },
   strace: { needs: () => absent('strace') },
   tests: {
     async needs(steps) {
@@ -240,6 +247,7 @@ export const developmentComponents: Record<string, Component> = {
         python3-psycopg2=/usr/lib/python3/dist-packages/psycopg2`),
   },
   'etcd-server': { install: unpacked('etcd-server') },
+  'etcd-3.5': { install: unpacked('etcd-3.5', 'etcd-server', 'trixie') },
   etcd: {
     needs: () =>
       absent(`golang-go=/usr/bin/go golang-github-gogo-protobuf-dev=${goCode}/gogo/protobuf/proto
@@ -278,6 +286,11 @@ export const developmentComponents: Record<string, Component> = {
   badger: {
     install: downloaded('badger', 'Badger', (steps) =>
       unpackClosure(closures.badger, steps.scratch('badger')),
+    ),
+  },
+  'go-stores': {
+    install: downloaded('go-stores', 'some stores in Go', (steps) =>
+      unpackClosure(closures.goStores, steps.scratch('go-stores')),
     ),
   },
   gopls: { install: downloaded('gopls', 'gopls', (steps) => steps.fetchSid('gopls', 'gopls')) },

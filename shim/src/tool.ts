@@ -71,14 +71,19 @@ export { linkBelowSite } from './service-worker/root-paths.ts';
 export { warn, watchWarnings } from './service-worker/warnings.ts';
 
 export type { FileSource } from './sim/disk/on-demand.ts';
+export { FILE_SYSTEMS, isFileSystem } from './sim/disk/choice.ts';
+export { tryExt4 } from './sim/disk/verdict.ts';
 export { formatDuration } from './sim/duration.ts';
 export { isSkipped, type Expectation } from './sim/expectation.ts';
 export { isFailureFile } from './sim/failure-file.ts';
+export { REPORT_WIDTH, wrap } from './sim/layout.ts';
 export type { Life, Model } from './sim/model.ts';
+export { replayCrashes, type DiskStates, type RecordedCrash } from './sim/native/crashes.ts';
+export type { Landmark } from './sim/native/landmarks.ts';
 export { defaultFaults, MOST_PROCESSORS } from './sim/options.ts';
 export { Remarks } from './sim/remarks.ts';
 export { counted } from './sim/report.ts';
-export { hasFailed } from './sim/result.ts';
+export { faultKindsOf, hasFailed } from './sim/result.ts';
 export { investigate, search, type RunRequest } from './sim/search.ts';
 export { Watchdog } from './sim/watchdog.ts';
 

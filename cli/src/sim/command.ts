@@ -13,21 +13,26 @@ import {
   type RunResult,
   type SearchProgress,
   type SearchResult,
+  type SimFileSystem,
   type SimulationOptions,
 } from '../../../shim/src/sim/index.ts';
 import {
   counted,
   defaultFaults,
+  faultKindsOf,
   formatDuration,
   hasFailed,
   investigate,
   Remarks,
   search,
+  tryExt4,
+  wrap,
 } from '../../../shim/src/tool.ts';
 import { version } from '../common/build-info.ts';
 import { Progress } from '../common/output/progress.ts';
 import { fileProblem, messageOf, ToolError } from '../../../builder/errors.ts';
 import type { PathPair } from '../common/flags/options.ts';
+import { commandLines } from './command-lines.ts';
 import { debug, type DebugOptions } from './debug/session.ts';
 import { LiveOutput } from './live-output.ts';
 import { Pool } from './pool.ts';
@@ -51,7 +56,7 @@ const MOST_SEEDS_NAMED = 20;
 const SHARE_OF_TIMEOUT = 1 / 3;
 
 /** What `--fail-on` takes. */
-export const failConditions = ['child-crash', 'unreached', 'untested'] as const;
+export const failConditions = ['child-crash', 'unreached', 'untested', 'empty'] as const;
 
 /** One of {@link failConditions}. */
 export type FailCondition = (typeof failConditions)[number];
@@ -61,7 +66,11 @@ export interface SimOptions extends DebugOptions, ProgramOptions {
   seed?: number;
   seeds?: readonly [first: number, last: number];
   faults?: readonly FaultFamily[];
+  fileSystem?: SimFileSystem;
+  workload?: string;
   keepGoing?: boolean;
+  fullReport?: boolean;
+  shrinkTime?: number;
   jobs?: number;
   processors?: number;
   timeLimit?: number;
@@ -74,6 +83,7 @@ export interface SimOptions extends DebugOptions, ProgramOptions {
   junit?: string;
   json?: string;
   out: PathPair[];
+  crashes?: string;
   test?: boolean;
 }
 
@@ -93,18 +103,33 @@ export async function sim(
   if (failure !== undefined && options.processors !== undefined) {
     throw new ToolError(`${path} has its own number of processors; remove --processors`);
   }
+  if (failure !== undefined && options.restartOn !== undefined) {
+    throw new ToolError(`${path} has its own rules for restarts; remove --restart-on`);
+  }
   if (options.trace && (seed ?? failure) === undefined) {
     throw new ToolError('--trace shows one run; add --seed');
   }
+  const needsOtherRuns = (options.shrinkTime ?? options.fileSystem) !== undefined;
+  const { workload = needsOtherRuns ? target.options.recording?.builtIn : undefined } = options;
   const simulation = {
     ...target.options,
     ...(faults && { faults }),
+    ...(options.fileSystem && { fileSystem: options.fileSystem }),
+    ...(workload !== undefined && { workload, recording: undefined }),
     ...(options.processors && { processors: options.processors }),
     ...(timeLimit && { timeLimitMs: timeLimit }),
+    ...(options.restartOn && { restartOn: options.restartOn }),
     ...(watchdog && { watchdogMs: watchdog }),
     ...(options.failOn?.includes('child-crash') && { failOnChildCrash: true }),
   };
-  if (options.debug) return await debug(simulation, failure ?? { seed }, options);
+  // Other rules make another run of the file's faults.
+  const isSameRun = (simulation.fileSystem ?? 'strict') === (target.options.fileSystem ?? 'strict');
+  const saved = failure && {
+    seed: failure.seed,
+    faults: failure.faults,
+    ...(isSameRun && { hash: failure.hash }),
+  };
+  if (options.debug) return await debug(simulation, saved ?? { seed }, options);
   const interrupted = catchSignals();
   if (options.test && (!target.isProgram || process.platform === 'win32')) {
     throw new ToolError('--test needs a single program, and Linux or macOS; leave it out');
@@ -115,7 +140,7 @@ export async function sim(
     const running = test
       ? command.runTest(test)
       : failure
-        ? command.replayFile(failure)
+        ? command.replayFile(failure, isSameRun)
         : seed === undefined
           ? command.search()
           : command.replaySeed(seed);
@@ -214,21 +239,37 @@ class SimCommand {
   }
 
   async replaySeed(seed: number): Promise<number> {
-    const result = await this.#show(seed);
+    return await this.#shrinkAndReport(await this.#show(seed));
+  }
+
+  async #shrinkAndReport(result: RunResult, isOfFile = false): Promise<number> {
     const finding = await this.#investigate(result);
-    if (finding !== undefined) await this.#report(finding);
+    if (finding !== undefined) await this.#report(finding, isOfFile);
     return await this.#conclude(asSearch(result, finding), finding?.shrunk ?? result, [
       formatSummary(result),
     ]);
   }
 
-  async replayFile(file: FailureFile): Promise<number> {
+  async replayFile(file: FailureFile, isSameRun: boolean): Promise<number> {
     const result = await this.#show(file.seed, file.faults);
+    if (this.#options.shrinkTime !== undefined && (!isSameRun || result.hash === file.hash))
+      return await this.#shrinkAndReport(result, true);
     const finding = hasFailed(result)
-      ? { original: result, shrunk: result, isReplayable: true }
+      ? {
+          original: result,
+          shrunk: result,
+          isReplayable: true,
+          ext4: await tryExt4(
+            (request) => this.#pool.run(request),
+            result,
+            this.#simulation.recording,
+          ),
+        }
       : undefined;
-    if (finding !== undefined) await printLines([...formatReport(finding).split('\n'), '']);
-    if (result.hash !== file.hash) {
+    if (finding !== undefined) await printLines(this.#reportLines(finding));
+    if (finding && !isSameRun && this.#options.save)
+      this.#failureFile = await this.#save(finding, 'ext4');
+    if (isSameRun && result.hash !== file.hash) {
       report(
         `the replay differs from the saved run, whose hash is ${file.hash}; it was saved by backtab ${file.backtab}, this is ${version}, and a seed belongs to one build`,
       );
@@ -249,6 +290,7 @@ class SimCommand {
   async #search(threads: number, timeBudgetMs: number | undefined): Promise<SearchResult> {
     const result = await search((request) => this.#pool.run(request), threads, {
       ...{ seeds: this.#seeds(), keepGoing: this.#options.keepGoing, timeBudgetMs },
+      shrinkTimeMs: this.#options.shrinkTime,
       onprogress: this.#isQuiet ? undefined : (progress) => this.#showProgress(progress),
     });
     this.#progress.clear();
@@ -258,7 +300,11 @@ class SimCommand {
   async #investigate(result: RunResult): Promise<Finding | undefined> {
     if (!hasFailed(result)) return undefined;
     this.#progress.show('Replaying and shrinking');
-    const finding = await investigate((request) => this.#pool.run(request), result);
+    const finding = await investigate(
+      (request) => this.#pool.run(request),
+      result,
+      this.#options.shrinkTime,
+    );
     this.#progress.clear();
     return finding;
   }
@@ -274,17 +320,26 @@ class SimCommand {
     return true;
   }
 
-  #summarize({ runs, failedSeeds, finding, faultCounts, timeMs }: SearchResult): string[] {
+  #summarize({
+    runs,
+    failedSeeds,
+    finding,
+    faultCounts,
+    timeMs,
+    empty = [],
+  }: SearchResult): string[] {
     const named = failedSeeds.slice(0, MOST_SEEDS_NAMED).join(', ');
     const more = failedSeeds.length > MOST_SEEDS_NAMED ? ', …' : '';
     const verdict = finding
       ? `${failedSeeds.length} of ${counted(runs, 'seed')} failed (${named}${more})`
       : `${counted(runs, 'seed')} passed`;
     const injected = Object.entries(faultCounts).map(([kind, count]) => `${count} ${kind}`);
+    const doubt =
+      finding || this.#test || empty.length === 0 ? '' : ', but may have tested nothing';
     const real = formatDuration(performance.now() - this.#began);
     return [
       `Faults injected: ${injected.join(', ') || 'none'}`,
-      `${verdict} in ${real}, with ${formatDuration(timeMs)} of virtual time`,
+      `${verdict} in ${real}, with ${formatDuration(timeMs)} of virtual time${doubt}`,
     ];
   }
 
@@ -302,10 +357,12 @@ class SimCommand {
     const { keepGoing, failOn = [], out, seed } = this.#options;
     // A search that has stopped at a failure could have reached more.
     const isCut = whole.finding !== undefined && !keepGoing && seed === undefined;
-    const result = isCut ? { ...whole, uncovered: [], untested: [] } : whole;
+    // A failure has tested something, and a test of a suite may well listen for no client.
+    const empty = whole.finding || this.#test ? [] : (whole.empty ?? []);
+    const result = { ...whole, empty, ...(isCut && { uncovered: [], untested: [] }) };
     const { uncovered: unreached, untested, childCrashes } = result;
     const met = failOn.find(
-      (each) => each !== 'child-crash' && { unreached, untested }[each].length > 0,
+      (each) => each !== 'child-crash' && { unreached, untested, empty }[each].length > 0,
     );
     const failure = met && `Failed because of --fail-on ${met}`;
     const hasPassed = result.finding === undefined && failure === undefined;
@@ -316,7 +373,7 @@ class SimCommand {
       ...saveCoverage(result.codeCoverage),
     ];
     if (!hasPassed || this.#test?.isOutputRead !== true) {
-      await this.#print([...lines, ...summary, ...(failure ? [failure] : [])]);
+      await this.#print([...lines, ...summary.flatMap(wrap), ...(failure ? [failure] : [])]);
     }
     writeReports(this.#options, {
       ...{ name: this.#test?.name ?? this.#stem, fileName: basename(this.#stem) },
@@ -335,6 +392,8 @@ class SimCommand {
         ).files,
       );
     }
+    const { crashes } = this.#options;
+    if (run && crashes) await this.#print(await this.#pool.writeCrashes(run, crashes));
     return hasPassed ? 0 : 1;
   }
 
@@ -346,7 +405,7 @@ class SimCommand {
 
   /** Runs one seed with its output. */
   async #show(seed: number, faults?: readonly FaultPlace[]): Promise<RunResult> {
-    const output = new LiveOutput(this.#simulation.nodes.length > 1);
+    const output = new LiveOutput(this.#simulation);
     const observer = { onevent: output.show.bind(output), trace: this.#options.trace };
     try {
       return await this.#pool.run({ seed, faults, isQuick: false }, observer);
@@ -369,29 +428,35 @@ class SimCommand {
     else process.stderr.write(`${line}\n`);
   }
 
-  async #report(finding: Finding): Promise<void> {
+  #reportLines(finding: Finding): string[] {
+    return [...formatReport(finding, { full: this.#options.fullReport }).split('\n'), ''];
+  }
+
+  async #report(finding: Finding, isOfFile = false): Promise<void> {
     const { seed } = finding.original;
-    const saved = (this.#failureFile = await this.#save(finding));
+    const saved = (this.#failureFile = await this.#save(
+      finding,
+      isOfFile ? 'shrunk' : `seed-${seed}`,
+    ));
     await this.#print([
-      ...formatReport(finding).split('\n'),
-      '',
+      ...this.#reportLines(finding),
       // Only its runner can start a test in the same way.
-      ...(this.#test ? [] : ['Replay the seed:', `    ${this.#replayCommand(seed)}`]),
+      ...(this.#test || isOfFile ? [] : ['Replay the seed:', ...this.#replayCommand(seed)]),
       ...(saved === undefined
         ? []
         : [
             'Replay the shrunk run, from a file that has all it needs:',
-            `    backtab sim ${quoted(saved)}`,
+            ...commandLines(['backtab', 'sim', saved]),
           ]),
       '',
     ]);
   }
 
   /** Returns the path of the failure's file, if it was written. */
-  async #save({ shrunk }: Finding): Promise<string | undefined> {
-    const { save: path = `${this.#stem}.seed-${shrunk.seed}.json` } = this.#options;
+  async #save({ shrunk, ext4 }: Finding, suffix: string): Promise<string | undefined> {
+    const { save: path = `${this.#stem}.${suffix}.json` } = this.#options;
     if (path === false) return undefined;
-    const text = await this.#pool.save(shrunk);
+    const text = await this.#pool.save(shrunk, ext4);
     try {
       writeFileSync(path, text);
       return path;
@@ -403,28 +468,31 @@ class SimCommand {
     }
   }
 
-  #replayCommand(seed: number): string {
+  #replayCommand(seed: number): string[] {
     const { faults, timeLimit, watchdog, processors, env, file, dir, archive } = this.#options;
     const words = [
       ...['backtab', 'sim', this.#path, '--seed', String(seed)],
+      ...(this.#options.workload ? ['--workload', this.#options.workload] : []),
       ...(faults ? ['--faults', faults.join(',') || 'none'] : []),
+      ...(this.#options.fileSystem ? ['--file-system', this.#options.fileSystem] : []),
       ...(timeLimit ? ['--time-limit', String(timeLimit / 1000)] : []),
       ...(watchdog ? ['--watchdog', String(watchdog / 1000)] : []),
       ...(this.#simulation.failOnChildCrash ? ['--fail-on', 'child-crash'] : []),
       ...(processors ? ['--processors', String(processors)] : []),
+      ...(this.#options.restartOn ? ['--restart-on', this.#options.restartOn.join()] : []),
       ...env.flatMap((pair) => ['--env', pair.join('=')]),
       ...file.flatMap(({ guest, host }) => ['--file', `${guest}=${host}`]),
       ...dir.flatMap(({ guest, host }) => ['--dir', `${guest}=${host}`]),
       ...archive.flatMap((mount) => ['--archive', `${mount.path}=${mount.archive}`]),
       ...(this.#args.length > 0 ? ['--', ...this.#args] : []),
     ];
-    return words.map(quoted).join(' ');
+    return commandLines(words);
   }
 }
 
 /** One run as a search of one seed. Most seeds leave some faults out, so that is not worth a remark. */
 function asSearch(run: RunResult, finding: Finding | undefined): SearchResult {
-  const kinds = [...Map.groupBy(run.faults, ({ kind }) => kind)];
+  const kinds = [...Map.groupBy(faultKindsOf(run), (kind) => kind)];
   return {
     ...{ runs: 1, timeMs: run.timeMs, failedSeeds: finding ? [run.seed] : [] },
     ...(finding && { finding }),
@@ -432,9 +500,4 @@ function asSearch(run: RunResult, finding: Finding | undefined): SearchResult {
     faultCounts: Object.fromEntries(kinds.map(([kind, { length }]) => [kind, length])),
     uncovered: run.coverage.flatMap(([message, held]) => (held ? [] : message)),
   };
-}
-
-/** A word as a POSIX shell reads it. */
-function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -1,8 +1,13 @@
 /** Defines `backtab sim`. */
 import { Option, type Command } from 'commander';
-import { faultFamilies, type FaultFamily } from '../../../shim/src/sim/index.ts';
-import { MOST_PROCESSORS } from '../../../shim/src/tool.ts';
+import {
+  faultFamilies,
+  type FaultFamily,
+  type SimFileSystem,
+} from '../../../shim/src/sim/index.ts';
+import { FILE_SYSTEMS, isFileSystem, MOST_PROCESSORS } from '../../../shim/src/tool.ts';
 import { failConditions, sim, type FailCondition, type SimOptions } from './command.ts';
+import { parseCrashDirectory } from './crash-files.ts';
 import { ToolError } from '../../../builder/errors.ts';
 import {
   parseArchive,
@@ -52,6 +57,11 @@ function parseProcessors(option: string, value: string): number {
   throw new ToolError(`${option} ${value}: expected a number from 1 to ${MOST_PROCESSORS}`);
 }
 
+function parseFileSystem(option: string, value: string): SimFileSystem {
+  if (isFileSystem(value)) return value;
+  throw new ToolError(`${option} ${value}: expected ${FILE_SYSTEMS}`);
+}
+
 function parseFamilies(value: string, earlier: readonly FaultFamily[] = []): FaultFamily[] {
   const words = value.split(',').map((word) => word.trim());
   const unknown = words.find((word) => !['all', 'none', ...faultFamilies].includes(word));
@@ -62,6 +72,14 @@ function parseFamilies(value: string, earlier: readonly FaultFamily[] = []): Fau
   }
   return faultFamilies.filter(
     (family) => words.includes('all') || words.includes(family) || earlier.includes(family),
+  );
+}
+
+function parseStatuses(value: string, earlier: readonly number[] = []): number[] {
+  const given = value.split(',').map((word) => (/^\s*\d+\s*$/.test(word) ? Number(word) : NaN));
+  if (given.every((status) => status <= 255)) return [...earlier, ...given];
+  throw new ToolError(
+    `--restart-on ${value}: expected exit statuses from 0 to 255, such as 3 or 3,75`,
   );
 }
 
@@ -86,6 +104,10 @@ export function simCommand(ended: Ended): Command {
       [
         'Search a cluster under crashes and partitions',
         'backtab sim cluster.json --faults network,kill,power',
+      ],
+      [
+        'Search a store for lost writes and stale reads',
+        'backtab sim cluster.json --workload redis --faults all',
       ],
       ['Replay one seed with its output', 'backtab sim store.wasm --faults power --seed 17'],
       ['Replay a saved failure', 'backtab sim store.seed-17.json'],
@@ -128,6 +150,12 @@ export function simCommand(ended: Ended): Command {
         'the faults below, separated by commas, or all, or none (default: threads)',
       ).argParser(parseFamilies),
     )
+    .addOption(
+      new Option(
+        '--workload <redis|http|module>',
+        'add clients that check a key-value store, as in redis:7000 or http:8080/kv/{key}, or those of a JavaScript module',
+      ).conflicts('test'),
+    )
     .helpOption('-h, --help', 'show this help')
     .optionsGroup('Options for a single program:')
     .addOption(repeatable('--env <name=value>', 'set an environment variable', parseVariable));
@@ -163,7 +191,7 @@ export function simCommand(ended: Ended): Command {
     .addOption(
       new Option(
         '--fail-on <list>',
-        'also fail on child-crash, unreached (assertions) or untested (faults and races)',
+        'also fail on child-crash, unreached (assertions), untested (faults and races) or empty (nothing was served)',
       ).argParser(parseConditions),
     )
     .option('--junit <file>', 'write a JUnit report')
@@ -196,8 +224,30 @@ export function simCommand(ended: Ended): Command {
     .addOption(
       new Option('--debug-wait', 'wait for an LLDB that you start').implies({ debug: true }),
     )
+    .addOption(
+      parsed(
+        '--crashes <directory>',
+        'write the files that each kill and power loss has left, and scripts that repeat the kills on Linux',
+        parseCrashDirectory,
+      ).conflicts(['debug', 'test']),
+    )
     .optionsGroup('Advanced options:')
+    .option('--full-report', 'show all faults, frames and threads, not only two screens')
+    .addOption(
+      parsed(
+        '--shrink-time <seconds>',
+        'shrink a failure for this much real time (default: 60), or a failure file further',
+        parseSeconds,
+      ),
+    )
     .option('--keep-going', 'run all seeds, also after one has failed')
+    .addOption(
+      parsed(
+        '--file-system <rules>',
+        'what a power loss can take: strict or ext4 (default: strict)',
+        parseFileSystem,
+      ),
+    )
     .addOption(parsed('--jobs <count>', 'use this many threads (default: all cores)', parseJobs))
     .addOption(
       parsed(
@@ -219,6 +269,12 @@ export function simCommand(ended: Ended): Command {
         'fail a run that computes for this much real CPU time without yielding (default: 10)',
         parseSeconds,
       ),
+    )
+    .addOption(
+      new Option(
+        '--restart-on <status>',
+        `apply a node's "restart" after these exit statuses, separated by commas`,
+      ).argParser(parseStatuses),
     )
     .option('--save <file>', 'save a failure here (default: NAME.seed-SEED.json)')
     .option('--no-save', 'do not save a failure')

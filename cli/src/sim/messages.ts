@@ -1,5 +1,5 @@
 /** What `backtab sim` and its worker threads tell each other. */
-import type { FailedRun, RunResult, SimEvent } from '../../../shim/src/sim/index.ts';
+import type { Ext4Verdict, FailedRun, RunResult, SimEvent } from '../../../shim/src/sim/index.ts';
 import type { RunRequest } from '../../../shim/src/tool.ts';
 
 /** A run, and what it has left. */
@@ -23,8 +23,9 @@ export type ToWorker =
       /** The files and directories to read at its end. */
       readonly paths: readonly string[];
     }
+  | { readonly type: 'write-crashes'; readonly run: RunResult; readonly directory: string }
   | { readonly type: 'find-files'; readonly request: RunRequest }
-  | { readonly type: 'save'; readonly run: FailedRun };
+  | { readonly type: 'save'; readonly run: FailedRun; readonly ext4: Ext4Verdict | undefined };
 
 /** A worker's answer, or an event on the way to it. */
 export type FromWorker =
@@ -32,5 +33,6 @@ export type FromWorker =
   | { readonly type: 'event'; readonly event: SimEvent }
   | ({ readonly type: 'result' } & Inspection)
   | { readonly type: 'found'; readonly files: ReadonlyMap<string, Uint8Array> }
+  | { readonly type: 'written'; readonly lines: readonly string[] }
   | { readonly type: 'saved'; readonly text: string }
   | { readonly type: 'error'; readonly message: string; readonly isExpected: boolean };

@@ -44,10 +44,21 @@ function formatJson({ name, result, durationMs, failure, failureFile }: Conclusi
   const document = {
     ...{ format: 'backtab-report', version: JSON_VERSION, name, passed: !finding && !failure },
     ...{ durationMs: Math.round(durationMs), runs, timeMs, faultCounts, failedSeeds },
-    ...{ uncovered, childCrashes, untested },
+    ...{ uncovered, childCrashes, untested, restarts: result.restarts },
+    empty: result.empty,
     failure: finding && {
       ...{ seed: finding.shrunk.seed, ...finding.shrunk.failure, faults: finding.shrunk.faults },
-      ...{ isReplayable: finding.isReplayable, file: failureFile, report: formatReport(finding) },
+      ...{ scriptedFaults: finding.shrunk.scriptedFaults, restarts: finding.shrunk.restarts },
+      ext4: finding.ext4 && {
+        verdict: finding.ext4.verdict,
+        runs: finding.ext4.runs,
+        fileSystem: finding.ext4.run?.fileSystem,
+      },
+      ...{
+        isReplayable: finding.isReplayable,
+        file: failureFile,
+        report: formatReport(finding, { full: true }),
+      },
     },
   };
   return `${JSON.stringify(document, undefined, 2)}\n`;

@@ -5,6 +5,8 @@
  * @packageDocumentation
  */
 export { simulation, SimulationFailure, type Simulation } from './simulation.ts';
+export type { SimFileSystem } from './disk/choice.ts';
+export type { Ext4Verdict } from './disk/verdict.ts';
 export { SimulationError } from './error.ts';
 export { faultFamilies, type FaultFamily } from './fault-families.ts';
 export type { SimMount, SimNodeOptions, SimulationOptions } from './options.ts';
@@ -15,7 +17,9 @@ export type {
   Failure,
   Fault,
   FaultPlace,
+  Restart,
   RunResult,
+  ScriptedFault,
   SimEvent,
   ThreadStack,
 } from './result.ts';
@@ -41,4 +45,4 @@ export { readFailureFile, type FailureFile } from './failure-file.ts';
 export { formatRemarks, formatReport, formatSummary } from './report.ts';
 export { formatJUnit, type JUnitOptions } from './junit.ts';
 export type { CodeCoverage } from './profiles.ts';
-export type { RepeatedCrash } from './remarks.ts';
+export type { RepeatedCrash, RepeatedRestart } from './remarks.ts';

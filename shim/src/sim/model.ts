@@ -5,8 +5,10 @@
 import type { Disk } from '../disk/index.ts';
 import type { Host } from '../host/host.ts';
 import type { Mounted } from '../worker/mounts.ts';
+import type { SimFileSystem } from './disk/choice.ts';
 import type { DiskErrors } from './disk/errors.ts';
 import type { DiskImage } from './disk/image.ts';
+import type { Loss } from './disk/losses.ts';
 import type { OnDemand } from './disk/on-demand.ts';
 import type { FaultFamily } from './fault-families.ts';
 import type { Random } from './random.ts';
@@ -74,6 +76,12 @@ export interface SimNode {
   record(type: string, text: string, bytes?: Uint8Array): void;
 }
 
+/** A file of the simulator that a program has opened for writing. */
+export interface OpenFile {
+  readonly take: (bytes: Uint8Array) => void;
+  readonly close: () => void;
+}
+
 /** A node from one start to its exit or crash. */
 export interface Life {
   readonly node: SimNode;
@@ -89,6 +97,8 @@ export interface Life {
   readonly env: Record<string, string>;
   /** Further mounts, to which {@link Model.start} may add. */
   readonly mounts: Mounted[];
+  /** A file beside that of the assertions, which {@link Model.start} may set. */
+  extraFile?: { readonly name: string; open(): OpenFile };
   /**
    * Offers a moment for `kill` and `power`, such as before a `write` or after a `sync`.
    *
@@ -99,6 +109,8 @@ export interface Life {
   readonly diskErrors: DiskErrors;
   /** Present in a run that finds out which files a test needs. */
   readonly onDemand?: OnDemand | undefined;
+  /** Told of each change and each `fsync` of its disks. {@link Model.start} may set it. */
+  ondiskcall?: (call: string, paths?: readonly string[], bytes?: number) => void;
 }
 
 /** One run of one seed. */
@@ -106,6 +118,7 @@ export interface SimRun {
   readonly seed: number;
   /** What holds for all runs. A change of what a replay does must ask for its `rules`. */
   readonly setup: { readonly rules: Rules; readonly processors: number };
+  readonly fileSystem: SimFileSystem;
   readonly nodes: readonly SimNode[];
   /** Whether it has one node, and no JavaScript workload. */
   readonly isAlone: boolean;
@@ -143,6 +156,8 @@ export interface Model {
   instantiated?(life: Life, exports: WebAssembly.Exports): void;
   /** Called when an exit or a signal ends a thread of a program with processes. */
   unwound?(life: Life): void;
+  /** Called when the disks have taken a crash, also one of a node that is down. */
+  crashed?(node: SimNode, kind: 'kill' | 'power'): void;
   /** Called at the moment of a crash, and of an exit that is no failure. */
   end?(life: Life): void;
   /** Called at the moment of a failure, on the stack that has caused it if that still exists. */
@@ -155,12 +170,8 @@ export interface Model {
 export interface SimDisk {
   /** Mounts it for a life. The node closes it after an exit, and abandons it after a crash. */
   open(life: Life): Promise<Disk>;
-  /**
-   * Called at the moment of a crash, before the node abandons the disk.
-   *
-   * @returns what is lost, in words such as `undoes rename /a to /b`
-   */
-  crash(kind: 'kill' | 'power', random: Random): string[];
+  /** Called at the moment of a crash, before the node abandons the disk. */
+  crash(kind: 'kill' | 'power', random: Random): Loss[];
   /** A read-only copy of what a program would read now. Making it does not change the run. */
   view(host: Host): Disk;
   /** What a program would read now, for the next node that uses the disk. */

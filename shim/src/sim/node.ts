@@ -12,10 +12,11 @@ import { Mounts, type Mounted } from '../worker/mounts.ts';
 import { startNode, type NodeParts, type RunningNode } from '../worker/run-node.ts';
 import { DiskErrors } from './disk/errors.ts';
 import { createSimDisk, openTemporaryDisk, type DiskImage } from './disk/index.ts';
+import { explainLosses } from './disk/losses.ts';
 import { OnDemand } from './disk/on-demand.ts';
 import { formatDuration } from './duration.ts';
 import { SimulationError } from './error.ts';
-import { causeOfDeath, isUncaught } from './evidence/cause.ts';
+import { causeOfDeath, crashSignals, isUncaught } from './evidence/cause.ts';
 import { Evidence, type EndedStack } from './evidence/index.ts';
 import { Transcript } from './evidence/transcript.ts';
 import { whyUnmet } from './expectation.ts';
@@ -23,6 +24,7 @@ import { CHANGE_OF_PEER } from './fault-storm.ts';
 import { Machine } from './machine.ts';
 import type { FaultPoint, Life, SimDisk } from './model.ts';
 import type { Random } from './random.ts';
+import { Restarter } from './restarts.ts';
 import type { Failure, ThreadStack } from './result.ts';
 import type { Run } from './run.ts';
 import { listenToSanitizers } from './sanitizers.ts';
@@ -37,9 +39,6 @@ const WORKLOAD_DELAY_MS = 10;
 
 /** What a program may write at once. Its output never blocks. */
 const OUTPUT_ROOM = 1 << 20;
-
-/** How many of a power loss's effects a report lists. */
-const MOST_LOSSES = 8;
 
 const SIGABRT = 6;
 
@@ -71,6 +70,7 @@ export class ProgramNode extends Machine {
   readonly #announcement = Promise.withResolvers<undefined>();
   readonly #setup: NodeSetup;
   readonly #lifecycle: Lifecycle;
+  readonly #restarter: Restarter;
   readonly #disks = new Map<string, SimDisk>();
   readonly #crashPoints = new Map<string, readonly [FaultPoint, FaultPoint]>();
   readonly #transcript: Transcript | undefined;
@@ -86,6 +86,7 @@ export class ProgramNode extends Machine {
   constructor(run: Run, setup: NodeSetup) {
     super(run, setup.name, setup.number, setup.isWorkload);
     this.#setup = setup;
+    this.#restarter = new Restarter(this, setup.restart);
     const { expectation, fileSource } = run.setup;
     if (run.isObserved || expectation) this.#transcript = new Transcript();
     this.#onDemand = fileSource && new OnDemand(fileSource);
@@ -237,9 +238,12 @@ export class ProgramNode extends Machine {
     if (this.hasExited || this.run.isOver) return () => undefined;
     const wasUp = current?.state === 'starting' || current?.state === 'running';
     if (current !== undefined) current.state = 'crashed';
+    const { isObserved } = this.run;
+    const wasDurable = isObserved && kind === 'power' ? this.unsynced.length === 0 : undefined;
     const losses = [...this.#disks.values()].flatMap((disk) => disk.crash(kind, random));
-    describe?.(kind === 'power' ? [...losses, ...this.run.network.halfOpenWithout(this)] : losses);
-    for (const loss of losses) this.record('disk', loss);
+    const lines = isObserved ? explainLosses(losses, wasDurable) : [];
+    describe?.(kind === 'power' ? [...lines, ...this.run.network.halfOpenWithout(this)] : lines);
+    for (const { text } of losses) this.record('disk', text);
     if (kind === 'power') {
       this.#hasLostPower = true;
       this.run.network.powerOff(this);
@@ -248,7 +252,9 @@ export class ProgramNode extends Machine {
       void current?.stack?.close('exit');
     }
     if (wasUp) this.record('exit', kind === 'kill' ? 'killed' : 'power loss');
+    for (const model of this.run.models) model.crashed?.(this, kind);
     if (wasUp) this.#noteEnd(current.life);
+    if (wasUp) this.#restarter.ended();
     current?.end.abort(endOfLife);
     current?.running?.kill();
     return this.#hold();
@@ -342,6 +348,7 @@ export class ProgramNode extends Machine {
   #start(): void {
     if (this.run.isOver) return;
     this.#lifecycle.began();
+    this.#restarter.began();
     if (this.#hasLostPower) this.reboot();
     this.#hasLostPower = false;
     this.run.lines.restart(this.name);
@@ -469,6 +476,16 @@ export class ProgramNode extends Machine {
     const isJudged = expectation !== undefined && status !== undefined && signal === undefined;
     const unmet = isJudged ? whyUnmet(expectation, status, this.transcript) : undefined;
     const causeInGo = status ? current.evidence.go?.lastWords.causeOf(status) : undefined;
+    // Go's runtime exits where other programs trap or abort.
+    const isOrderly =
+      status !== undefined && (crashSignals[signal ?? 0] ?? causeInGo) === undefined;
+    this.#restarter.ended();
+    const pauseMs = isOrderly ? this.#restarter.pauseAfter(status) : undefined;
+    if (pauseMs !== undefined) {
+      this.#noteEnd(current.life);
+      this.run.clock.after(pauseMs, this.#hold());
+      return;
+    }
     if (unmet !== undefined) {
       this.run.failWith('status', this, unmet, causeInGo);
       return;
@@ -497,6 +514,7 @@ export class ProgramNode extends Machine {
         this,
         `exited with status ${status}${suffix}`,
         causeInGo ?? cause,
+        isOrderly ? this.#restarter.hintAfter(status) : undefined,
       );
     } else if (message.startsWith('deadlock')) {
       this.run.failWith('deadlock', this, message.trimEnd());
@@ -508,8 +526,6 @@ export class ProgramNode extends Machine {
 }
 
 /** The lines below a power loss in a report. */
-function formatLosses(losses: readonly string[]): string {
-  const more = losses.length - MOST_LOSSES;
-  const lines = more > 1 ? [...losses.slice(0, MOST_LOSSES), `… and ${more} more losses`] : losses;
-  return lines.map((line) => FAULT_INDENT + line).join('\n');
+export function formatLosses(losses: readonly string[]): string {
+  return losses.map((line) => FAULT_INDENT + line).join('\n');
 }

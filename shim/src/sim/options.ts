@@ -2,10 +2,13 @@
 import { nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
 import type { placeKeys } from '../common/option-keys.ts';
 import { integer, JsonValue, list, oneOf } from '../json.ts';
+import type { SimFileSystem } from './disk/choice.ts';
 import type { FileSource } from './disk/on-demand.ts';
 import { SimulationError } from './error.ts';
 import type { Expectation } from './expectation.ts';
 import { faultFamilies, type FaultFamily } from './fault-families.ts';
+import { readRestart } from './restarts.ts';
+import type { Recording } from './recording/format.ts';
 import type { Rules } from './rules.ts';
 import type { World } from './workload.ts';
 
@@ -56,6 +59,8 @@ export interface SimNodeOptions extends Partial<SpawnFields> {
   readonly after?: readonly string[];
   /** A text that it prints when it is ready. Nodes that wait for one of its ports also wait for that. */
   readonly readyOutput?: string;
+  /** When it is restarted, as in a cluster file. This applies only to the statuses in `restartOn`. */
+  readonly restart?: 'no' | 'on-failure' | 'always' | undefined;
   /** The address that a server package's `simNode` adds for its caller. It has no effect on a run. */
   readonly server?: { readonly url: string; readonly port: number };
 }
@@ -69,8 +74,13 @@ export interface SimulationOptions {
   /**
    * A client in JavaScript. It is called in each run, on a node named `workload`, and fails the run by
    * throwing. It must take time, randomness and sockets only from `world`.
+   *
+   * It can also be the URL or path of a module whose default export is that function, or a built-in
+   * workload such as `redis` or `http:8080/kv/{key}`. Then a search uses all cores.
    */
-  readonly workload?: (world: World) => Promise<void>;
+  readonly workload?: ((world: World) => Promise<void>) | string | URL;
+  /** What replaces the workload of a failure file, unless one is given. @internal */
+  readonly recording?: Recording | undefined;
   /**
    * The virtual time within which a run must end, in milliseconds. Faults end after half of it. The
    * default is 10 minutes, or ten times as long as a run without faults if that is more.
@@ -85,10 +95,14 @@ export interface SimulationOptions {
   readonly network?: string;
   /** Whether a run fails when a child process crashes. By default, its result only lists that. */
   readonly failOnChildCrash?: boolean | undefined;
+  /** The exit statuses after which a node's `restart` applies. Traps, aborts and memory errors always fail. */
+  readonly restartOn?: readonly number[] | undefined;
   /** What replaces the rule that a program must exit with status 0. @internal */
   readonly expectation?: Expectation | undefined;
   /** Where disks take the files that they lack from. @internal */
   readonly fileSource?: FileSource | undefined;
+  /** The rules for what a power loss can take. The default is `strict`. */
+  readonly fileSystem?: SimFileSystem | undefined;
   /** The number of processors that each program sees, from 1 to 64. The default is 4. */
   readonly processors?: number;
   /** The version of the failure file that these options come from. @internal */
@@ -129,6 +143,7 @@ const ownOptions = [
   'waitFor',
   'after',
   'readyOutput',
+  'restart',
   'server',
 ];
 
@@ -155,6 +170,7 @@ export function describeNode(node: SimNodeOptions, index: number): NodeDescripti
   if (!(ArrayBuffer.isView(raw) || typeof raw === 'string' || raw instanceof URL)) {
     throw program.wrong('a Uint8Array, a URL or a path');
   }
+  readRestart(value.below('restart', node.restart));
   const fields = nodeFieldsOf(node);
   for (const [key, member] of given) {
     if (!(key in fields) && !ownOptions.includes(key)) throw member.error('unknown option');

@@ -1,12 +1,19 @@
 /** The text that tells a person about a failure. */
+import { powerLossSections } from './disk/verdict.ts';
 import { formatDuration } from './duration.ts';
 import { excerpt } from './excerpt.ts';
-import type { FailedRun, Failure, Fault, RunResult } from './result.ts';
+import { incidentSections, restartRemarks } from './incidents.ts';
+import { fit, wrap, type Section } from './layout.ts';
+import { isLibraryFrame } from './library-frames.ts';
+import {
+  faultKindsOf,
+  type FailedRun,
+  type Failure,
+  type Fault,
+  type RunResult,
+} from './result.ts';
 import type { Finding, SearchResult } from './search.ts';
 import { SOURCE_LINE } from './stacks.ts';
-
-/** The most faults that a report lists. */
-const MOST_FAULTS = 40;
 
 /** The lines of output that a report shows, of the node that failed and of each other one. */
 const outputLines = { failed: 12, other: 4 };
@@ -20,35 +27,57 @@ export function counted(count: number, noun: string): string {
 }
 
 /** One line about a run, which ends with its hash. */
-export function formatSummary({ seed, failure, timeMs, steps, faults, hash }: RunResult): string {
+export function formatSummary(run: RunResult): string {
+  const { seed, failure, timeMs, steps, hash } = run;
   const verdict = failure === undefined ? 'passed' : 'failed';
-  const work = `${counted(steps, 'step')}, ${counted(faults.length, 'fault')}`;
+  const work = `${counted(steps, 'step')}, ${counted(faultKindsOf(run).length, 'fault')}`;
   return `seed ${seed} ${verdict} after ${formatDuration(timeMs)} of virtual time, ${work}, hash ${hash}`;
 }
 
-/** Describes a failure: what happened, the faults that cause it, the stacks, and the last output. */
-export function formatReport({ original, shrunk, isReplayable }: Finding): string {
+/**
+ * Describes a failure: what happened, the faults that cause it, the stacks, and the last output.
+ *
+ * @param options - Without `full: true`, the report is abridged to two screens.
+ */
+export function formatReport(
+  finding: Finding,
+  options: { readonly full?: boolean | undefined } = {},
+): string {
+  const { original, shrunk } = finding;
   const { failure, faults } = shrunk;
   const total = original.faults.length;
   const heading =
     faults.length === 0
-      ? 'It needs no fault.'
+      ? `It needs no fault${shrunk.scriptedFaults ? ' from the seed' : ''}.`
       : `Faults${faults.length < total ? ` (shrunk from ${total} to ${faults.length})` : ''}:`;
   const sections = [
-    formatHeadline(shrunk),
-    [heading, ...faultLines(faults)].join('\n'),
-    ...exceptionSections(failure),
+    { text: formatHeadline(shrunk), weight: 2, head: 0.5 },
+    { text: [heading, ...faultLines(faults)].join('\n'), weight: 3, head: 0 },
+    ...incidentSections(shrunk).map((text) => ({ text, weight: 3, head: 0 })),
+    ...powerLossSections(shrunk, finding.ext4).map((text) => ({ text, weight: 3, head: 1 })),
+    ...exceptionSections(failure).map(essential),
     ...stackSections(failure),
     ...outputSections(failure),
+    ...shrinkingSections(finding).map(essential),
   ];
+  return options.full ? sections.map(({ text }) => text).join('\n\n') : fit(sections);
+}
+
+const essential = (text: string): Section => ({ text, weight: 1, head: 1 });
+
+function shrinkingSections({ isReplayable, isCutShort }: Finding): string[] {
   if (!isReplayable) {
-    sections.push(
+    return [
       'A replay of this seed ran differently, so the failure was not shrunk. Known causes are a recursion ' +
         "beyond the engine's stack, a lack of memory, and a workload that uses real timers, real " +
         'randomness or state from an earlier run.',
-    );
+    ];
   }
-  return sections.join('\n\n');
+  if (!isCutShort) return [];
+  return [
+    'Shrinking was cut short, so fewer faults may be enough.\n' +
+      'To continue, replay the failure file with --shrink-time 600 (and its --workload module, if any), or search with a larger shrinkTimeMs.',
+  ];
 }
 
 /** What has failed, and when. */
@@ -59,9 +88,16 @@ export function formatHeadline({ seed, timeMs, failure }: FailedRun): string {
 }
 
 /** The lines that qualify a search's verdict: crashed children, unreached assertions and what was not tested. */
-export function formatRemarks({ runs, childCrashes, uncovered, untested }: SearchResult): string[] {
+export function formatRemarks({
+  runs,
+  childCrashes,
+  uncovered,
+  untested,
+  empty = [],
+  restarts,
+}: SearchResult): string[] {
   const list = (heading: string, items: readonly string[]): string[] =>
-    items.length === 0 ? [] : [heading, ...items.map((item) => `    ${item}`)];
+    items.length === 0 ? [] : [heading, ...items.flatMap((item) => wrap(`    ${item}`))];
   const crashes = childCrashes.map(
     ({ node, process, cause, seed, runs: count }) =>
       `${process} on ${node} ${cause} (seed ${seed}${count > 1 ? ` and ${count - 1} more` : ''})`,
@@ -69,9 +105,11 @@ export function formatRemarks({ runs, childCrashes, uncovered, untested }: Searc
   if (crashes.length > MOST_CRASHES) crashes.splice(MOST_CRASHES, Infinity, '…');
   const where = runs === 1 ? 'this run' : `any of ${runs} seeds`;
   return [
+    ...list('These nodes were restarted:', restartRemarks(restarts)),
     ...list('These child processes crashed:', crashes),
     ...list(`These assertions never held in ${where}:`, uncovered),
     ...list('Not tested:', untested),
+    ...list('Warning: this may have tested nothing:', empty),
   ];
 }
 
@@ -86,38 +124,45 @@ function separatorOf({ kind }: Failure): string {
 }
 
 function faultLines(faults: readonly Fault[]): string[] {
-  const shown = faults.slice(-MOST_FAULTS);
-  const width = Math.max(...shown.map(({ node }) => node.length));
-  const lines = shown.flatMap(({ timeMs, node, text, event, index, detail }) => [
+  const width = faults.reduce((most, { node }) => Math.max(most, node.length), 0);
+  return faults.flatMap(({ timeMs, node, text, event, index, detail }) => [
     `  ${(timeMs / 1000).toFixed(6).padStart(11)} s  ${node.padEnd(width)}  ${text} (${event} #${index})`,
     ...(detail ? [detail] : []),
   ]);
-  const hidden = faults.length - shown.length;
-  return hidden > 0 ? [`  … ${counted(hidden, 'earlier fault')}`, ...lines] : lines;
 }
 
 /** Threads with the same stack share a section. */
-function stackSections({ stacks, exception }: Failure): string[] {
+function stackSections({ stacks, exception }: Failure): Section[] {
   const groups = Map.groupBy(stacks, ({ node, frames }) => `${node}\n${frames}`);
-  const sections = [...groups.values()].map((group) => {
+  let rank = 0;
+  const sections = [...groups.values()].map((group, index) => {
     const threads = group.map(({ thread }) => thread ?? 'the main thread').join(', ');
-    return `Stack of ${threads} on ${group[0]?.node}:\n${group[0]?.frames}`;
+    const { node, frames = '' } = group[0] ?? {};
+    const isIdle = index > 0 && frames.split('\n').every(isLibraryFrame);
+    const weight = isIdle ? 0.1 : 0.9 ** rank++;
+    return { text: `Stack of ${threads} on ${node}:\n${frames}`, weight, head: 1 };
   });
   const all = exception ? [exception, ...stacks] : stacks;
   const hasNoLines = all.length > 0 && !all.some(({ frames }) => SOURCE_LINE.test(frames));
-  return hasNoLines ? [...sections, 'For source lines, compile and link with -g.'] : sections;
+  return hasNoLines
+    ? [...sections, essential('For source lines, compile and link with -g.')]
+    : sections;
 }
 
-function outputSections({ output, unflushed = {}, node }: Failure): string[] {
+function outputSections({ output, unflushed = {}, node }: Failure): Section[] {
   const names = Object.keys({ ...output, ...unflushed });
   return names
     .sort((a, b) => Number(a === node) - Number(b === node))
-    .flatMap((name) => {
+    .flatMap((name, index) => {
       const most = name === node ? outputLines.failed : outputLines.other;
-      const section = (heading: string, texts: Failure['output']): string[] => {
+      const section = (heading: string, texts: Failure['output']): Section[] => {
         const text = new Map(Object.entries(texts)).get(name) ?? '';
         if (text.trim() === '') return [];
-        return [[heading, ...excerpt(text, most).map((line) => `    ${line}`)].join('\n')];
+        const lines = excerpt(text, most).map((line) => `    ${line}`);
+        // A longer excerpt begins with a failed expectation.
+        const head = lines.length > most ? 0.9 : 0;
+        const weight = name === node ? 3 : 0.7 * 0.9 ** index;
+        return [{ text: [heading, ...lines].join('\n'), weight, head }];
       };
       return [
         ...section(`Last output of ${name}:`, output),

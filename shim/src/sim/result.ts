@@ -1,4 +1,5 @@
 /** What a run produces. All of it can be cloned, and all but events can be serialized as JSON. */
+import type { SimFileSystem } from './disk/choice.ts';
 import type { ProgramProfile } from './profiles.ts';
 
 /** The place of a fault: the nth event of some kind on a node. */
@@ -21,6 +22,18 @@ export interface Fault extends FaultPlace {
   readonly text: string;
   /** More lines, such as the stack of a stalled thread. */
   readonly detail?: string;
+}
+
+/** A fault that a workload has injected, or the end of one. */
+export interface ScriptedFault extends Omit<Fault, 'event' | 'index'> {
+  /** `kill`, `power`, `partition`, `delay`, `reset`, `clock-jump`, or `end` for the end of a fault. */
+  readonly kind: string;
+}
+
+/** An exit after which a node was restarted, because `restartOn` names its status. */
+export interface Restart extends Pick<Fault, 'node' | 'timeMs' | 'text'> {
+  /** The exit status. */
+  readonly status: number;
 }
 
 /** The ways in which a run can fail. */
@@ -53,6 +66,8 @@ export interface Failure {
   readonly message: string;
   /** Why the program has aborted or died of a signal, such as `failed an assertion: …`. */
   readonly cause?: string;
+  /** What to do if this is the program's intended behavior. */
+  readonly hint?: string;
   /** The threads of the node that failed, or of all nodes. */
   readonly stacks: readonly ThreadStack[];
   /** The last output of the same nodes, by name. */
@@ -90,6 +105,12 @@ export interface RunResult {
   readonly steps: number;
   /** The faults that were injected, in order. */
   readonly faults: readonly Fault[];
+  /** The faults that workloads have injected, in order, if any. Shrinking leaves them in. */
+  readonly scriptedFaults?: readonly ScriptedFault[];
+  /** The restarts that `restartOn` has allowed, in order, if any. */
+  readonly restarts?: readonly Restart[];
+  /** The rules of its power losses. It is absent for `strict`. */
+  readonly fileSystem?: SimFileSystem;
   /** Absent if the run passed. */
   readonly failure?: Failure;
   /** For the message of each `sometimes` or `reachable` assertion, whether it held in this run. */
@@ -98,6 +119,8 @@ export interface RunResult {
   readonly childCrashes: readonly ChildCrash[];
   /** What the run could not test, in words. */
   readonly untested: readonly string[];
+  /** The signs that it has tested nothing, in words, such as a server that exited unused. */
+  readonly empty?: readonly string[];
   /** @internal */
   readonly profiles?: readonly ProgramProfile[];
 }
@@ -111,6 +134,12 @@ export type FailedRun = RunResult & {
 /** Whether a run has failed. */
 export function hasFailed(result: RunResult): result is FailedRun {
   return result.failure !== undefined;
+}
+
+/** The kind of each fault of a run, with `scripted-` before those that a workload has injected. */
+export function faultKindsOf({ faults, scriptedFaults = [] }: RunResult): string[] {
+  const scripted = scriptedFaults.flatMap(({ kind }) => (kind === 'end' ? [] : `scripted-${kind}`));
+  return [...faults.map(({ kind }) => kind), ...scripted];
 }
 
 /** Something that happened in a run. */

@@ -1,7 +1,10 @@
 import type { Clock } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
+import { JsonValue } from '../json.ts';
 import { MAX_HOST } from '../net/address.ts';
 import type { Trace } from '../wasi/trace.ts';
+import { readFileSystem, type SimFileSystem } from './disk/choice.ts';
+import { Activity } from './activity.ts';
 import { formatDuration } from './duration.ts';
 import { realHost } from './engine.ts';
 import { FaultSchedule, type FaultSource, type ScheduleOwner } from './fault-schedule.ts';
@@ -16,7 +19,16 @@ import { SimNetwork } from './network/network.ts';
 import { ProgramNode } from './node.ts';
 import { OutputLines } from './output-lines.ts';
 import { Random } from './random.ts';
-import type { ChildCrash, Failure, Fault, FaultPlace, RunResult, SimEvent } from './result.ts';
+import type {
+  ChildCrash,
+  Failure,
+  Fault,
+  FaultPlace,
+  Restart,
+  RunResult,
+  ScriptedFault,
+  SimEvent,
+} from './result.ts';
 import type { ReadFiles, RunOptions } from './run-options.ts';
 import { FIRST_DAY_MS, WORKLOAD_NODE, type Setup } from './setup.ts';
 import { splitTrap } from './stacks.ts';
@@ -38,7 +50,7 @@ const STACK_FRAMES = 100;
 /** The model of `threads` gives its faults their own positions. */
 const familiesWithStacks: readonly FaultFamily[] = ['kill', 'power', 'disk'];
 
-type Verdict = Pick<Failure, 'kind' | 'message' | 'cause'> & { readonly node?: SimNode };
+type Verdict = Pick<Failure, 'kind' | 'message' | 'cause' | 'hint'> & { readonly node?: SimNode };
 
 /** What a run takes from its simulation. */
 export interface RunContext {
@@ -56,6 +68,7 @@ export interface RunContext {
 export class Run implements SimRun, ScheduleOwner {
   readonly seed: number;
   readonly setup: Setup;
+  readonly fileSystem: SimFileSystem;
   readonly isAlone: boolean;
   readonly isPilot: boolean;
   readonly isObserved: boolean;
@@ -69,9 +82,12 @@ export class Run implements SimRun, ScheduleOwner {
   readonly timeouts: Timeouts;
   readonly faultTimes: FaultTimes;
   readonly network: SimNetwork;
+  readonly activity: Activity = new Activity(this);
   readonly lines = new OutputLines();
   readonly nodes: readonly ProgramNode[];
   readonly models: readonly Model[];
+  readonly scriptedFaults: ScriptedFault[] = [];
+  readonly restarts: Restart[] = [];
   isHealed = false;
   /** Whether the result is decided. Nothing is recorded any more. */
   isOver = false;
@@ -112,6 +128,8 @@ export class Run implements SimRun, ScheduleOwner {
     const { setup } = context;
     this.seed = seed;
     this.setup = setup;
+    const { fileSystem = setup.fileSystem } = options;
+    this.fileSystem = readFileSystem(new JsonValue(fileSystem, ['fileSystem']));
     this.#context = context;
     this.#options = options;
     this.isAlone = setup.nodes.length === 1 && setup.workload === undefined;
@@ -174,6 +192,10 @@ export class Run implements SimRun, ScheduleOwner {
     return this.setup.families.includes(family);
   }
 
+  hasInjected(family: FaultFamily): boolean {
+    return this.#injectedFamilies.has(family);
+  }
+
   now(): number {
     return this.loop.now;
   }
@@ -203,6 +225,7 @@ export class Run implements SimRun, ScheduleOwner {
     this.#activeMs = this.loop.now;
     this.#hash.number(this.loop.now).word(node.number).text(type).text(text);
     if (bytes !== undefined) this.#hash.bytes(bytes);
+    if (bytes !== undefined && peer !== undefined) this.activity.noteMessage(node, peer, bytes);
     if (this.#options.onevent === undefined) return;
     this.#show(node, { type, text, ...(bytes && { bytes: bytes.slice() }), ...(peer && { peer }) });
   }
@@ -277,11 +300,18 @@ export class Run implements SimRun, ScheduleOwner {
     node: SimNode | undefined,
     message: string,
     cause?: string,
+    hint?: string,
   ): void {
     if (this.isOver) return;
     // The message of a trap depends on the engine.
     this.#hash.text(kind);
-    this.#failure = { kind, message, ...(cause && { cause }), ...(node && { node }) };
+    this.#failure = {
+      kind,
+      message,
+      ...(cause && { cause }),
+      ...(hint && { hint }),
+      ...(node && { node }),
+    };
     this.isOver = true;
     for (const model of this.models) model.fail?.();
   }
@@ -323,7 +353,7 @@ export class Run implements SimRun, ScheduleOwner {
     while (this.nodes.some((node) => node.number === number)) number--;
     const machine = new Machine(this, WORKLOAD_NODE, number, true);
     this.network.add(machine);
-    this.#workload = startWorkload(machine, workload);
+    this.#workload = startWorkload(machine, workload, this.#options.calls);
     void this.#workload.ended.then(() => {
       this.#isWorkloadPending = false;
       this.nodeExited();
@@ -425,13 +455,17 @@ export class Run implements SimRun, ScheduleOwner {
     return {
       seed: this.seed,
       hash: this.#hash.toString(),
+      ...(this.fileSystem !== 'strict' && { fileSystem: this.fileSystem }),
       timeMs: this.loop.now,
       steps: this.loop.steps,
       faults: this.#faults,
+      ...(this.scriptedFaults.length > 0 && { scriptedFaults: this.scriptedFaults }),
+      ...(this.restarts.length > 0 && { restarts: this.restarts }),
       coverage: [...this.#coverage],
       ...(profiles.length > 0 && { profiles }),
       childCrashes: this.#childCrashes,
       untested: [...untestedIn(this, this.#injectedFamilies), ...this.#untested],
+      empty: this.activity.signsOfEmptiness(),
     };
   }
 

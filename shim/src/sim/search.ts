@@ -1,8 +1,16 @@
 /** The search for a failing seed. It runs seeds wherever it is told to. */
+import type { SimFileSystem } from './disk/choice.ts';
+import { tryExt4, type Ext4Verdict } from './disk/verdict.ts';
 import { realHost } from './engine.ts';
 import type { CodeCoverage } from './profiles.ts';
-import { Remarks, type RepeatedCrash } from './remarks.ts';
-import { hasFailed, type FailedRun, type FaultPlace, type RunResult } from './result.ts';
+import { Remarks, type RepeatedCrash, type RepeatedRestart } from './remarks.ts';
+import {
+  faultKindsOf,
+  hasFailed,
+  type FailedRun,
+  type FaultPlace,
+  type RunResult,
+} from './result.ts';
 import { shrink } from './shrink.ts';
 
 /** One run to make. */
@@ -10,6 +18,8 @@ export interface RunRequest {
   readonly seed: number;
   /** The faults to inject, instead of those that the seed chooses. */
   readonly faults?: readonly FaultPlace[] | undefined;
+  /** Replaces the simulation's `fileSystem`. */
+  readonly fileSystem?: SimFileSystem | undefined;
   /** Whether stacks can be left out. */
   readonly isQuick: boolean;
 }
@@ -23,8 +33,12 @@ export interface Finding {
   readonly original: FailedRun;
   /** The run with the fewest faults that fails in the same way. */
   readonly shrunk: FailedRun;
+  /** Whether the shrunk run also fails under ext4's rules. It is absent without a power loss. */
+  readonly ext4?: Ext4Verdict | undefined;
   /** Whether a replay had the same hash. If not, nothing was shrunk. */
   readonly isReplayable: boolean;
+  /** Whether shrinking has run out of time. */
+  readonly isCutShort?: boolean;
 }
 
 /** How far a search has got. */
@@ -45,11 +59,18 @@ export interface SearchOptions {
   readonly seeds?: number | readonly [first: number, last: number] | undefined;
   /**
    * The real time after which no further seed starts, in milliseconds. Without `seeds`, it is the only limit.
-   * Shrinking a failure takes up to a minute more.
+   * Shrinking a failure takes up to `shrinkTimeMs` more.
    */
   readonly timeBudgetMs?: number | undefined;
+  /** The real time for shrinking a failure, in milliseconds. The default is a minute. */
+  readonly shrinkTimeMs?: number | undefined;
   /** Whether to run all seeds, also after one has failed. */
   readonly keepGoing?: boolean | undefined;
+  /**
+   * How many threads run seeds, in Node.js. The default is all cores if the workload is a module or
+   * built in, and otherwise 1. A workload that is a function needs 1.
+   */
+  readonly jobs?: number | undefined;
   /** Called after each run. */
   readonly onprogress?: ((progress: SearchProgress) => void) | undefined;
   /** Aborting it rejects the search with its reason, after the current run. */
@@ -62,7 +83,7 @@ export interface SearchResult {
   readonly runs: number;
   /** The sum of their virtual times, in milliseconds. */
   readonly timeMs: number;
-  /** How many faults of each kind they have injected. */
+  /** How many faults of each kind they have injected. Those of workloads have kinds such as `scripted-kill`. */
   readonly faultCounts: Readonly<Record<string, number>>;
   /** The seeds that have failed, in ascending order. */
   readonly failedSeeds: readonly number[];
@@ -72,8 +93,12 @@ export interface SearchResult {
   readonly uncovered: readonly string[];
   /** The ways in which child processes have crashed. */
   readonly childCrashes: readonly RepeatedCrash[];
+  /** The restarts that `restartOn` has allowed, if any. */
+  readonly restarts?: readonly RepeatedRestart[];
   /** What no run could test, in words, such as a family of faults that never applied. */
   readonly untested: readonly string[];
+  /** The signs in all runs that nothing was tested, in words, such as clients that got no reply. */
+  readonly empty?: readonly string[];
   /** The sum over all seeds. Absent unless a program counts its coverage. */
   readonly codeCoverage?: CodeCoverage;
 }
@@ -96,6 +121,7 @@ export async function search(
     timeBudgetMs = Infinity,
     seeds = timeBudgetMs === Infinity ? 100 : Number.MAX_SAFE_INTEGER,
     keepGoing = false,
+    shrinkTimeMs,
     onprogress,
     signal,
   }: SearchOptions,
@@ -105,6 +131,9 @@ export async function search(
   if (last < first) throw new TypeError(`there are no seeds from ${first} to ${last}`);
   if (typeof timeBudgetMs !== 'number' || !(timeBudgetMs > 0)) {
     throw new TypeError(`timeBudgetMs is a positive number, and ${timeBudgetMs} is none`);
+  }
+  if (shrinkTimeMs !== undefined && (typeof shrinkTimeMs !== 'number' || !(shrinkTimeMs >= 0))) {
+    throw new TypeError(`shrinkTimeMs is a number from 0 on, and ${shrinkTimeMs} is none`);
   }
   const clock = realHost();
   const deadline = clock.now() + timeBudgetMs;
@@ -127,7 +156,7 @@ export async function search(
       done++;
       remarks.add(result);
       timeMs += result.timeMs;
-      for (const { kind } of result.faults) faultCounts[kind] = (faultCounts[kind] ?? 0) + 1;
+      for (const kind of faultKindsOf(result)) faultCounts[kind] = (faultCounts[kind] ?? 0) + 1;
       for (const [message, held] of result.coverage) {
         coverage.set(message, held || coverage.get(message) === true);
       }
@@ -150,19 +179,28 @@ export async function search(
     ...remarks.sum(),
     failedSeeds: failedSeeds.sort((a, b) => a - b),
     uncovered: [...coverage].flatMap(([message, held]) => (held ? [] : message)).sort(),
-    ...(lowest && { finding: await investigate(counted, lowest) }),
+    ...(lowest && { finding: await investigate(counted, lowest, shrinkTimeMs) }),
   };
 }
 
 /** Replays a failure from the list of its faults, and shrinks that. */
-export async function investigate(run: Runner, found: FailedRun): Promise<Finding> {
+export async function investigate(
+  run: Runner,
+  found: FailedRun,
+  shrinkTimeMs?: number,
+): Promise<Finding> {
   const { seed } = found;
   const original = await run({ seed, faults: found.faults, isQuick: false });
   if (!hasFailed(original) || original.hash !== found.hash) {
     return { original: found, shrunk: found, isReplayable: false };
   }
-  const fewest = await shrink((faults) => run({ seed, faults, isQuick: true }), original);
+  const { best: fewest, isCutShort } = await shrink(
+    (faults) => run({ seed, faults, isQuick: true }),
+    original,
+    shrinkTimeMs,
+  );
   const shrunk =
     fewest === original ? original : await run({ seed, faults: fewest.faults, isQuick: false });
-  return { original, shrunk: hasFailed(shrunk) ? shrunk : original, isReplayable: true };
+  const best = hasFailed(shrunk) ? shrunk : original;
+  return { original, shrunk: best, isReplayable: true, isCutShort, ext4: await tryExt4(run, best) };
 }

@@ -10,10 +10,12 @@ import { parseHost } from '../net/address.ts';
 import { loadProgram, ProgramError, type Program } from '../wasi/program.ts';
 import { Mounts } from '../worker/mounts.ts';
 import { Compiler } from './compiler.ts';
+import { readFileSystem, type SimFileSystem } from './disk/choice.ts';
 import { readDiskImage, type DiskImage } from './disk/index.ts';
 import { download, realHost, sha256 } from './engine.ts';
 import { SimulationError } from './error.ts';
 import type { FaultFamily } from './fault-families.ts';
+import { loadWorkload } from './load-workload.ts';
 import {
   defaultFaults,
   describeNode,
@@ -22,8 +24,11 @@ import {
   type SimNodeOptions,
   type SimulationOptions,
 } from './options.ts';
+import { readRestartOn } from './restarts.ts';
+import type { Recording } from './recording/format.ts';
 import { CURRENT_RULES, type Rules } from './rules.ts';
 import { Symbols } from './stacks.ts';
+import type { Workload } from './workload.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -54,6 +59,7 @@ export interface NodeSetup {
   readonly waitFor: readonly { readonly host: string; readonly port: number }[];
   readonly after: readonly string[];
   readonly readyOutput: string | undefined;
+  readonly restart: SimNodeOptions['restart'];
   readonly binary: Bytes;
   readonly program: Program;
   readonly symbols: Symbols;
@@ -70,12 +76,14 @@ export interface Setup extends Pick<
 > {
   readonly rules: Rules;
   readonly processors: number;
+  readonly fileSystem: SimFileSystem;
   readonly network: string;
   readonly families: readonly FaultFamily[];
   readonly timeLimitMs: number | undefined;
   readonly watchdogMs: number;
+  readonly restartOn: readonly number[] | undefined;
   readonly nodes: readonly NodeSetup[];
-  readonly workload: SimulationOptions['workload'];
+  readonly workload: Workload | Recording | undefined;
   readonly compiler: Compiler;
 }
 
@@ -84,17 +92,20 @@ export async function createSetup({
   rules = CURRENT_RULES,
   expectation,
   fileSource,
+  recording,
   ...options
 }: SimulationOptions): Promise<Setup> {
-  const { nodes, workload, timeLimitMs, network = DEFAULT_NETWORK } = options;
+  const { nodes, timeLimitMs, network = DEFAULT_NETWORK } = options;
   const { watchdogMs = DEFAULT_WATCHDOG_MS } = options;
   const known = [
     'nodes',
     'faults',
+    'fileSystem',
     'workload',
     'timeLimitMs',
     'watchdogMs',
     'network',
+    'restartOn',
     'failOnChildCrash',
     'processors',
   ];
@@ -102,26 +113,31 @@ export async function createSetup({
     if (!known.includes(key)) throw value.error(`unknown option (known: ${known.join(', ')})`);
   }
   checkName('network', network);
+  const restartOn = readRestartOn(new JsonValue(options.restartOn, ['restartOn']));
   const failOnChildCrash = optional(boolean)(
     new JsonValue(options.failOnChildCrash, ['failOnChildCrash']),
   );
   const processors = readProcessors(new JsonValue(options.processors, ['processors']));
   const families = readFamilies(new JsonValue(options.faults ?? defaultFaults, ['faults']));
+  const fileSystem = readFileSystem(new JsonValue(options.fileSystem, ['fileSystem']));
   if (timeLimitMs !== undefined && !(timeLimitMs > 0 && Number.isFinite(timeLimitMs))) {
     throw new JsonValue(timeLimitMs, ['timeLimitMs']).wrong('a positive number');
   }
   if (typeof watchdogMs !== 'number' || !(watchdogMs > 0)) {
     throw new JsonValue(watchdogMs, ['watchdogMs']).wrong('a positive number');
   }
-  if (workload !== undefined && typeof workload !== 'function') {
-    throw new JsonValue(workload, ['workload']).wrong('a function');
-  }
-  if (!(nodes instanceof Array) || (nodes.length === 0 && workload === undefined)) {
+  if (
+    !(nodes instanceof Array) ||
+    (nodes.length === 0 && (options.workload ?? recording) === undefined)
+  ) {
     throw new JsonValue(nodes, ['nodes']).wrong('at least one node');
   }
   const descriptions = nodes.map(describeNode);
   const names = descriptions.map(({ name }, index) => name ?? `node-${index + 1}`);
   const numbers = numbersOf(descriptions);
+  const servers = names.filter((_, index) => nodes[index]?.workload !== true);
+  const workload =
+    options.workload === undefined ? recording : await loadWorkload(options.workload, servers);
   const allNames = workload === undefined ? names : [...names, WORKLOAD_NODE];
   const twice = allNames.find((name, index) => allNames.indexOf(name) < index);
   if (twice !== undefined) throw new SimulationError(`two nodes are named "${twice}"; rename one`);
@@ -156,8 +172,10 @@ export async function createSetup({
     processors,
     network,
     families,
+    fileSystem,
     timeLimitMs,
     watchdogMs,
+    restartOn,
     workload,
     nodes: setups,
     ...{ failOnChildCrash, expectation, fileSource },
@@ -224,6 +242,7 @@ class Loader {
       waitFor: (node.waitFor ?? []).map(parseEndpoint),
       after: node.after ?? [],
       readyOutput: node.readyOutput,
+      restart: node.restart,
       symbols: new Symbols(program),
     };
   }

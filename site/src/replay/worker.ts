@@ -79,20 +79,21 @@ const operations: { [Name in Operation]: (given: Given<Name>) => Promise<Returne
     const { finding } = result;
     if (finding === undefined) return { result };
     const file = await sim.failureFile(finding.shrunk);
-    return { result, found: { finding, report: formatReport(finding), file } };
+    return { result, found: { finding, report: formatReport(finding, { full: true }), file } };
   },
 
   async open({ text, supplied }) {
     const file = readFailureFile(text);
-    if (file.hasWorkload) {
+    if (file.needsWorkload) {
       throw new Error(
-        'the run had a JavaScript workload, which the file does not contain; replay it from its test',
+        'the file has no recording of its JavaScript workload; replay it from its test, and save it again',
       );
     }
     const options = await file.options(supplied);
     current = { file, text, options, sim: await start(options) };
     const { seed, hash, backtab } = file;
-    return { nodes: options.nodes.map(({ name = '' }) => name), seed, hash, backtab };
+    const names = options.nodes.map(({ name = '' }) => name);
+    return { nodes: file.hasWorkload ? [...names, 'workload'] : names, seed, hash, backtab };
   },
 
   async replay() {
@@ -109,7 +110,14 @@ const operations: { [Name in Operation]: (given: Given<Name>) => Promise<Returne
     const { failure } = result;
     if (failure === undefined) return { result, report: formatSummary(result) };
     const run = { ...result, failure };
-    return { result, report: formatReport({ original: run, shrunk: run, isReplayable: true }) };
+    const ext4 = await opened().sim.tryExt4(run);
+    return {
+      result,
+      report: formatReport(
+        { original: run, shrunk: run, isReplayable: true, ext4 },
+        { full: true },
+      ),
+    };
   },
 
   async inspect({ step, node }) {

@@ -7,6 +7,7 @@ import type { SymlinkInode } from '../../disk/tree/inode.ts';
 import { perHost } from '../../host/per-host.ts';
 import type { Random } from '../random.ts';
 import { PAGE_SIZE, pageEnd } from './contents.ts';
+import { simpleLoss, type Loss } from './losses.ts';
 import type { Binding } from './names.ts';
 import { FileNode } from './node.ts';
 import { OpenFile, syncFileSystem, type MountParts } from './syncs.ts';
@@ -62,9 +63,11 @@ export class MountedDisk extends Disk {
       faults.checkWrite(life, { path, fileSize: file.size, offset, length });
     const copy = bytes.slice();
     const apply = (part = copy): void => {
-      node.data.write(offset, part);
+      fileSystem.journal?.write(node);
+      node.data.write(fileSystem.order, offset, part);
       this.#dataChanged(file, node);
       life.node.record('write', `${path}: ${part.length} bytes at ${offset}`, part);
+      life.ondiskcall?.(pending ? 'store' : 'write', [path], part.length);
     };
     if (pending === undefined) {
       // Linux looks for a fatal signal before each page.
@@ -94,9 +97,11 @@ export class MountedDisk extends Disk {
     if (size > MAX_FILE_SIZE) throw tooLarge();
     const { life, fileSystem } = this.#parts;
     const node = this.#nodeOf(file);
-    node.data.resize(size);
+    fileSystem.journal?.truncate(node, size);
+    node.data.resize(fileSystem.order, size);
     this.#dataChanged(file, node);
     life.node.record('write', `${fileSystem.pathOf(node)}: size ${size}`);
+    life.ondiskcall?.('truncate', [fileSystem.pathOf(node)]);
     life.crashPoint('truncation');
   }
 
@@ -104,6 +109,7 @@ export class MountedDisk extends Disk {
     file.size = node.data.contents.size;
     this.touchModified(file, this.now());
     this.#parts.fileSystem.changed.add(node);
+    this.#parts.fileSystem.journal?.commit(node.data.spilled);
   }
 
   /** The kernel writes stores in the order of their addresses, so a kill must not see a part. */
@@ -190,8 +196,19 @@ export class MountedDisk extends Disk {
     this.#namesChanged('exchange', ...bindings);
   }
 
+  override setPermissions(...parameters: Parameters<Disk['setPermissions']>): void {
+    super.setPermissions(...parameters);
+    this.#parts.fileSystem.journal?.touch(this.#nodeOf(parameters[0]));
+  }
+
+  override setTimes(...parameters: Parameters<Disk['setTimes']>): void {
+    super.setTimes(...parameters);
+    this.#parts.fileSystem.journal?.touch(this.#nodeOf(parameters[0]));
+  }
+
   override release(inode: Inode): void {
     super.release(inode);
+    this.#parts.fileSystem.journal?.close(this.#nodeOf(inode));
     if (inode.freed) this.#parts.fileSystem.changed.delete(this.#nodeOf(inode));
   }
 
@@ -208,6 +225,7 @@ export class MountedDisk extends Disk {
     const node = new FileNode(inode);
     this.#nodes.set(inode, node);
     this.#parts.fileSystem.nextIno = inode.ino + 1;
+    this.#parts.fileSystem.journal?.create(node);
     return node;
   }
 
@@ -221,12 +239,14 @@ export class MountedDisk extends Disk {
     const { life, fileSystem } = this.#parts;
     const paths = bindings.map(({ directory, name }) => fileSystem.pathOf(directory, name));
     const text = `${call} ${paths.join(' to ')}`;
-    fileSystem.names.add(text, bindings);
+    fileSystem.journal?.changeNames(call, bindings);
+    fileSystem.names.add(fileSystem.order.next(), text, bindings);
     for (const { directory, name, before, after } of bindings) {
       if (after !== undefined) after.place = { directory, name };
       if (before?.inode.freed === true) fileSystem.changed.delete(before);
     }
     life.node.record('write', text);
+    life.ondiskcall?.(call, paths);
     life.crashPoint(call);
   }
 
@@ -246,11 +266,11 @@ export class MountedDisk extends Disk {
     return syncFileSystem(this.#parts);
   }
 
-  /** Closes it at a crash. Returns what that does to a write in progress, in words. */
-  interrupt(random: Random): string[] {
+  /** Closes it at a crash. Returns what that does to a write in progress. */
+  interrupt(random: Random): Loss[] {
     const cut = this.#cutWrite?.(random);
     void this.close();
-    return cut === undefined ? [] : [cut];
+    return cut === undefined ? [] : [simpleLoss(cut, 'cut-write')];
   }
 
   /** An exit syncs nothing. */
