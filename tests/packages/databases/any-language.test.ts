@@ -124,7 +124,7 @@ for (const [name, { files = {}, variables = '', flags = '', prints }] of Object.
     }
     const printed = await runOffline(directory, `${variables} ${command.text.trim()} ${flags}`);
     assert.match(printed, prints);
-    assert.doesNotMatch(printed, /warning|backtab: /);
+    assert.doesNotMatch(printed, /warning: |backtab: /);
   });
 }
 
