@@ -94,7 +94,9 @@ export class Steps {
     const { signal } = this.#abort;
     const child = spawn(program, args, { stdio: ['ignore', output, output], signal, ...options });
     fs.closeSync(output);
-    await once(child, 'exit');
+    await once(child, 'exit').catch((error: unknown) => {
+      throw signal.aborted ? new ToolError('set-up was interrupted; run the command again') : error;
+    });
     if (child.exitCode === 0) return;
     if (options.stdio) throw new ToolError(failure);
     const kept = this.path('setup.log');
