@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { delimiter, dirname, join } from 'node:path';
 import { errorWithOutput } from '../../common/errors.ts';
+import { killTree } from './kill-tree.ts';
 
 /** How much of a command's output is kept for its error, in characters. */
 const KEPT_OUTPUT = 65_536;
@@ -39,7 +40,7 @@ export function runScript(
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   // A signal can end `backtab with` meanwhile.
-  const kill = (): void => void child.kill();
+  const kill = (): void => killTree(child);
   process.once('exit', kill);
   let output = '';
   const keep = (text: string): void => void (output = (output + text).slice(-KEPT_OUTPUT));
