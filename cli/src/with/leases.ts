@@ -39,8 +39,15 @@ const readTerms = object({
 
 const types = { json: 'application/json', env: 'text/plain; charset=utf-8' };
 
+const ENDED =
+  'this lease has ended or never existed; a lease without pid ends when its response is closed';
+
 interface Lease {
   readonly loan: Loan;
+  /** Aborts before its servers stop. */
+  readonly signal: AbortSignal;
+  /** The last action. The next one waits for it, since a reset would stop the server under a fault. */
+  turn: Promise<unknown>;
   /** Resolves when its servers have stopped. */
   release(): Promise<void>;
 }
@@ -63,13 +70,14 @@ export class Leases {
       throw new Refusal(404, 'there is no such path; begin with POST $BACKTAB_URL/leases');
     if (id === undefined) return this.#grant(call);
     const lease = this.#byId.get(id);
-    if (lease === undefined)
-      throw new Refusal(
-        404,
-        'this lease has ended or never existed; a lease without pid ends when its response is closed',
-      );
-    if (action.length > 0) await act(lease.loan, action.join('/'), call);
-    else {
+    if (lease === undefined) throw new Refusal(404, ENDED);
+    if (action.length > 0) {
+      const acting = lease.turn.then(() => act(lease, action.join('/'), call));
+      lease.turn = acting.catch(() => undefined);
+      await acting.catch((error: unknown) => {
+        throw lease.signal.aborted ? new Refusal(404, ENDED) : error;
+      });
+    } else {
       expectMethod('DELETE', response);
       if (parameters.entries().length > 0) throw new Refusal(400, 'DELETE takes no parameters');
       await lease.release();
@@ -103,7 +111,7 @@ export class Leases {
       holder.abort();
       return ended;
     };
-    this.#byId.set(id, { loan, release });
+    this.#byId.set(id, { loan, signal, turn: Promise.resolve(), release });
     const text = (format === 'json' ? asJson : asVariables)(loan, `${base}/leases/${id}`);
     response.setHeader('content-type', types[format]);
     if (pid === undefined) response.write(text);
@@ -117,7 +125,11 @@ function expectMethod(method: string, response: ServerResponse): void {
   throw new Refusal(405, `this path takes ${method}, not ${response.req.method}`);
 }
 
-async function act({ seats }: Loan, action: string, { parameters, response }: Call): Promise<void> {
+async function act(
+  { loan: { seats }, signal }: Lease,
+  action: string,
+  { parameters, response }: Call,
+): Promise<void> {
   const keys = actions.get(action);
   if (keys === undefined)
     throw new Refusal(404, `a lease has only the actions ${[...actions.keys()].join(', ')}`);
@@ -133,6 +145,8 @@ async function act({ seats }: Loan, action: string, { parameters, response }: Ca
   for (const seat of seats) {
     const { name, methods } = seat.description;
     if (name !== (server ?? name)) continue;
+    // A reset would start a closed seat again, which nothing would stop.
+    signal.throwIfAborted();
     if (action === 'reset') await seat.beginTest();
     else if (methods.includes(method)) await seat.call(method, Object.values(args));
     else throw new Refusal(409, `${name} has no method ${method}`);

@@ -43,6 +43,28 @@ for (const more of [[], ['name=db']]) {
   });
 }
 
+test('concurrent actions succeed, and none outlives its lease', async () => {
+  await using tool = await lending(cwd, 'postgres-18', 'migrations=db', 'redis');
+  const { lease, url, servers } = await tool.lease();
+  const actions = ['faults/crash', 'reset', 'clock/advance?ms=1', 'faults/crash', 'reset'];
+  await Promise.all(actions.map((action) => post(`${lease}/${action}`)));
+  const cache = servers['redis']?.url;
+  assert.deepEqual([await insert(url), await increment(cache)], [1, 1]);
+  const late = fetch(`${lease}/reset`, { method: 'POST' });
+  await post(lease, 'DELETE');
+  assert.match(String((await late).status), /200|404/);
+  await assert.rejects(increment(cache), /refused/);
+});
+
+test('a signal during migrate ends all its processes', async () => {
+  await runOk('mkfifo', ['alive'], { cwd });
+  const migrate = `migrate=tool=$PPID sh -c 'sleep 3600 & kill $tool; wait' > alive; true`;
+  // The reader ends with the last writer.
+  const reading = runOk('cat', ['alive'], { cwd });
+  assert.deepEqual(await runWith('redis', migrate), { status: 143, stdout: '', stderr: '' });
+  await reading;
+});
+
 test('a lease has nothing that a command has written, also on a disk', async () => {
   for (const [words, shared, leased] of [
     [[], 1, 1],
