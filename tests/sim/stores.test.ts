@@ -95,5 +95,6 @@ test('a search says if its servers exited unused, or no client completed anythin
   assert.match(await signsOf({ nodes: stores(''), workload: failing }), /^no client completed/);
   assert.equal(await signsOf({ nodes: stores(''), workload }), '');
   assert.equal(await signsOf({ nodes: counting('correct') }), '');
+  assert.match(await signsOf({ nodes: alone('clocks'), faults: ['kill'] }), /^alone exited/);
   assert.equal(await signsOf({ nodes: alone('clocks') }), '');
 });

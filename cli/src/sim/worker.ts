@@ -24,7 +24,7 @@ if (options.workload !== undefined) {
     post({ type: 'error', message: `the workload ${what}`, isExpected: true });
   process
     .on('uncaughtException', (error) =>
-      refuse(`has left an error unhandled; await or catch each promise\n${error.stack}`),
+      refuse(`has left an error unhandled (${String(error)}); await or catch each promise`),
     )
     .on('exit', () => refuse('has called process.exit; return to pass, and throw to fail'));
 }

@@ -17,6 +17,7 @@ export class Activity {
   /** The servers whose further messages may be the rest of an error in HTTP. */
   readonly #refusing = new Set<Machine>();
   #isAnswered = false;
+  hasWritten = false;
 
   constructor(run: Run) {
     this.#run = run;
@@ -51,14 +52,22 @@ export class Activity {
       ),
     );
     const unused = exited.filter((name) => !this.#talkers.has(name));
-    // A single program is a test of its own, unless it has waited for clients.
-    const isTest = run.isAlone && (!this.#has('hasListened') || this.#has('hasConnected'));
+    const isTest = run.isAlone && this.#testsItself();
     return [
       ...(isTest ? [] : unused.map((name) => `${name} exited before it served any client or peer`)),
       ...(isUnserved
         ? ['no client completed anything: the workload got no reply, or only errors']
         : []),
     ];
+  }
+
+  /** A single program does, unless it has waited for clients, or was only there to crash and kept nothing. */
+  #testsItself(): boolean {
+    const run = this.#run;
+    if (this.#has('hasConnected')) return true;
+    if (this.#has('hasListened')) return false;
+    const hasOtherFaults = run.hasInjected('threads') || run.hasInjected('clock');
+    return this.hasWritten || hasOtherFaults || !(run.has('kill') || run.has('power'));
   }
 
   #isUnanswered(): boolean {

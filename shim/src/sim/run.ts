@@ -226,6 +226,7 @@ export class Run implements SimRun, ScheduleOwner {
     this.#hash.number(this.loop.now).word(node.number).text(type).text(text);
     if (bytes !== undefined) this.#hash.bytes(bytes);
     if (bytes !== undefined && peer !== undefined) this.activity.noteMessage(node, peer, bytes);
+    else if (type === 'write' || type === 'sync') this.activity.hasWritten = true;
     if (this.#options.onevent === undefined) return;
     this.#show(node, { type, text, ...(bytes && { bytes: bytes.slice() }), ...(peer && { peer }) });
   }

@@ -166,7 +166,7 @@ function describeError(error: unknown): string {
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at |@.*:\d+$/.test(line));
   const own = frames.filter(
     (line) =>
-      !/node:internal|[\\/](sim[\\/][\w-]+\.ts|sim\.js|build[\\/]cli[\\/][\w-]+\.mjs):/.test(line),
+      !/node:internal|[\\/](sim[\\/][\w-]+\.ts|sim\.js|cli[\\/]chunks[\\/][\w-]+\.mjs):/.test(line),
   );
   return [error.message, ...own.map((line) => `    ${line.trim()}`)].join('\n');
 }

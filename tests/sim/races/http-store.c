@@ -72,7 +72,7 @@ int main(int argc, char** argv) {
   traits = argc > 1 ? argv[1] : "";
   signal(SIGPIPE, SIG_IGN);
   if (Is("late")) sleep(20);
-  if (Is("fragile") && access("key1", F_OK) == 0) traits = "busy";
+  if (Is("fragile") && access("sim1", F_OK) == 0) traits = "busy";
   const int listener = socket(AF_INET, SOCK_STREAM, 0);
   const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(8100)};
   if (listener < 0 || bind(listener, (const struct sockaddr*)&address, sizeof address)) return 1;

@@ -81,6 +81,8 @@ class StoreTest {
         mayRefuse ? healedMs + DISK_RECOVERY_MS : Infinity,
       );
     const unread = new Set(this.#writes.map(({ key }) => key));
+    // An early crash may have broken the store for good.
+    if (unread.size === 0) unread.add('sim0');
     const reading = this.#readAll(unread).then(() => true);
     while (world.now() < deadline() && !(await world.within(PAUSE_MS, reading)));
     if (run.isPilot && !this.#history.some(({ f }) => f === 'get')) this.#giveUp('answered a read');
@@ -115,7 +117,7 @@ class StoreTest {
         node = nodes[below(nodes.length)];
       }
       const newest = Math.floor(this.#writes.length / WRITES_PER_KEY) + 1;
-      const key = `key${newest - below(isWrite || world.random() < 0.8 ? 2 : newest + 1)}`;
+      const key = `sim${newest - below(isWrite || world.random() < 0.8 ? 2 : newest + 1)}`;
       if (node && !(await this.#access(client, node, key, isWrite))) node = undefined;
       // Clients that wake at the same ticks overlap, although a request takes only a millisecond.
       const pauseMs = (PAUSE_MS / 5) * (1 + below(5)) - (world.now() % (PAUSE_MS / 5));

@@ -22,7 +22,7 @@ export const redis: Protocol = {
       found = new TextDecoder().decode(bytes.subarray(0, -2));
     } else if (/^[+:]/.test(text)) found = text.slice(1);
     else if (!/^([$*]-1|_)$/.test(text)) return foreignReply(text);
-    if (value === undefined) return { outcome: 'ok', text, value: found };
+    if (value === undefined) return { outcome: 'ok', text, value: found === '' ? null : found };
     return { outcome: /^(OK|1)$/i.test(found ?? '') ? 'ok' : 'error', text };
   },
 };
