@@ -119,7 +119,7 @@ export const tiers: Record<string, Part[]> = {
     node('examples', 'examples/stack/*', { ports: variants(1, ['redis', 'nginx']), seconds: 40 }),
     ...withLong(
       node('sim', 'tests/sim/*', { seconds: 10 }),
-      'tests/sim/{compiled-workloads,failures,model,native,protocols,raftd,rust}',
+      'tests/sim/{compiled-workloads,failures,model,native,protocols,raftd,rust,stores}',
       {
         setup: ['rust', 'strace'],
       },

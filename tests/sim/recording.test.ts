@@ -15,6 +15,7 @@ import {
 import { longOnly } from '../support/settings.ts';
 import { converse } from './debugged/lldb.ts';
 import { cluster } from './proof/raftd.ts';
+import { root } from './proof/scenario.ts';
 import { buildRace } from './races/build.ts';
 import { counter } from './subjects.ts';
 
@@ -64,6 +65,12 @@ async function workload(world: World): Promise<void> {
   }
   throw new Error('the end');
 }
+
+test('the built-in clients are served by examples/kv', async () => {
+  const nodes = [{ program: join(root, 'build/wasm/examples/kv/kv-server.wasm') }];
+  const { failure, empty } = await (await simulation({ nodes, workload: 'redis' })).run(1);
+  assert.deepEqual([failure, empty], [undefined, []]);
+});
 
 test('a recording replays its own run, and no other', async () => {
   const text = await assertReplays({ nodes: [counter('correct')], workload }, 1);

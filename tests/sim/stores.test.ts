@@ -11,7 +11,6 @@ import {
   type SimulationOptions,
   type World,
 } from '../../shim/src/sim/index.ts';
-import { longOnly } from '../support/settings.ts';
 import { cluster } from './proof/raftd.ts';
 import { root } from './proof/scenario.ts';
 import { buildRace } from './races/build.ts';
@@ -27,12 +26,12 @@ async function check(traits: string[], faults: FaultFamily[] = [], workload = 'h
 }
 
 for (const traits of [['unframed unsure'], ['late chunked post', 'follower', 'replica']]) {
-  test(`a correct store passes: ${traits.join(', ')}`, longOnly, async () => {
+  test(`a correct store passes: ${traits.join(', ')}`, async () => {
     assert.deepEqual((await check(traits, ['network', 'kill', 'power'])).empty, []);
   });
 }
 
-test('examples/kv and raftd pass under all faults', longOnly, async () => {
+test('examples/kv and raftd pass under all faults', async () => {
   const kv = { program: join(root, 'build/wasm/examples/kv/kv-server.wasm') };
   for (const nodes of [[kv], cluster({}).nodes]) {
     await (
@@ -41,27 +40,27 @@ test('examples/kv and raftd pass under all faults', longOnly, async () => {
   }
 });
 
-test('a lost write is shown with the read that misses it', longOnly, () =>
+test('a lost write is shown with the read that misses it', () =>
   assert.rejects(
     check(['unsynced'], ['power']),
     /has lost a write.*a write of.*a read returns.*power loss/s,
-  ),
-);
+  ));
 
-test("a follower's stale read is found", longOnly, () =>
-  assert.rejects(check(['', 'stale follower']), /not linearizable.*n2 {2}a read returns no value/s),
-);
+test("a follower's stale read is found", () =>
+  assert.rejects(
+    check(['', 'stale follower']),
+    /not linearizable.*n2 {2}a read returns no value/s,
+  ));
 
-test('a replica is read only if it is named', longOnly, async () => {
+test('a replica is read only if it is named', async () => {
   assert.match((await check(['', 'replica'])).untested.join(), /reads from n2: it takes no writes/);
   await assert.rejects(check(['', 'replica'], [], 'http://n1,n2:8100/kv'), /not linearizable/);
 });
 
-test('a store must answer once the faults have ended', longOnly, () =>
-  assert.rejects(check(['fragile'], ['kill']), /does not recover.*n1:8100: status 503/s),
-);
+test('a store must answer once the faults have ended', () =>
+  assert.rejects(check(['fragile'], ['kill']), /does not recover.*n1:8100: status 503/s));
 
-test('a store that takes no write is an error, with what each node did', longOnly, async () => {
+test('a store that takes no write is an error, with what each node did', async () => {
   await assert.rejects(
     check(['', 'quitting'], [], 'http'),
     /nothing was tested.*n1:8100: status 404 for PUT \/probe\n {4}n2 has exited/s,

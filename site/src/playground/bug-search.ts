@@ -69,7 +69,9 @@ export class BugSearch {
       );
       if (found === undefined) {
         const never = result.uncovered.map((message) => ` “${message}” never held.`).join('');
-        return { summary: `All ${result.runs} seeds passed.${never}` };
+        const { empty = [] } = result;
+        const doubt = empty.length > 0 ? ` They may have tested nothing: ${empty.join('; ')}.` : '';
+        return { summary: `All ${result.runs} seeds passed.${never}${doubt}` };
       }
       this.#progress('Replaying the failure…');
       await this.#view.open({ text: found.file, supplied: [] });

@@ -1,5 +1,5 @@
-// A key-value store below /kv/ on port 8100, which serves one connection at a time. The words of its
-// argument choose how it behaves.
+// A key-value store below /kv/ on port 8100, which serves one connection at a time. The words of
+// its argument choose how it behaves.
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <signal.h>
