@@ -1,4 +1,4 @@
-/** Builds ports into the store. docs/internals/builds.md says what their keys cover. */
+/** Builds ports into the store. builder/README.md says what their keys cover. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { digest } from '../digest.ts';

@@ -1,4 +1,4 @@
-/** Finds what a damaged file still holds. See docs/internals/disk-file.md. */
+/** Finds what a damaged file still holds. See README.md in this folder. */
 import { fstatSync } from 'node:fs';
 import { ByteReader } from '../../commit/bytes.ts';
 import { Codec, EXTENT_KEYS, FORMAT_MAGIC, ORPHANS, repairFormat } from '../../commit/format.ts';
