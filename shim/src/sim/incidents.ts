@@ -3,15 +3,10 @@ import type { RunResult, ScriptedFault } from './result.ts';
 import type { SearchResult } from './search.ts';
 
 /** The sections of a failure's report. */
-export function incidentSections({
-  scriptedFaults = [],
-  restarts = [],
-  failure,
-}: RunResult): string[] {
+export function incidentSections({ scriptedFaults, restarts }: RunResult): string[] {
   return [
-    ...section('Faults that the workload injected:', scriptedFaults),
-    ...section('Restarts:', restarts),
-    ...(failure?.hint ? [failure.hint] : []),
+    ...(scriptedFaults ? [timedList('Faults that the workload injected:', scriptedFaults)] : []),
+    ...(restarts ? [timedList('Restarts:', restarts)] : []),
   ];
 }
 
@@ -23,11 +18,12 @@ export function restartRemarks(restarts: SearchResult['restarts'] = []): string[
   );
 }
 
-function section(heading: string, all: readonly Omit<ScriptedFault, 'kind'>[]): string[] {
-  const width = Math.max(...all.map(({ node }) => node.length));
+/** A list of faults or restarts, with their details. */
+export function timedList(heading: string, all: readonly Omit<ScriptedFault, 'kind'>[]): string {
+  const width = all.reduce((most, { node }) => Math.max(most, node.length), 0);
   const lines = all.flatMap(({ timeMs, node, text, detail }) => [
     `  ${(timeMs / 1000).toFixed(6).padStart(11)} s  ${node.padEnd(width)}  ${text}`,
     ...(detail ? [detail] : []),
   ]);
-  return all.length === 0 ? [] : [[heading, ...lines].join('\n')];
+  return [heading, ...lines].join('\n');
 }

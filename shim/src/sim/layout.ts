@@ -1,5 +1,6 @@
 /** Fits the sections of a report into two screens. */
 import { foldLibraryFrames } from './library-frames.ts';
+import type { Ranking } from './line-ranks.ts';
 
 /** The longest line, in characters. */
 export const REPORT_WIDTH = 160;
@@ -9,13 +10,12 @@ const HEIGHT = 68;
 
 const HINT = 'This report is abridged; add --full-report, or use formatReport with { full: true }.';
 
-/** A part of a report. Lines that are indented further belong to the one before them. */
+/** A part of a report. */
 export interface Section {
   readonly text: string;
   /** Its share of the lines. One with less than 1 can be left out. */
   readonly weight: number;
-  /** The part of its lines to keep from the beginning. The others are its last ones. */
-  readonly head: number;
+  readonly rank: Ranking;
 }
 
 /** Breaks a line between clauses or words, and indents its continuations. */
@@ -36,16 +36,19 @@ export function wrap(line: string): string[] {
 
 /** Joins the sections, and says so if anything had to go. */
 export function fit(sections: readonly Section[]): string {
-  const whole = sections.map(({ text }) => text.split('\n'));
-  const narrow = whole.map((lines) => foldLibraryFrames(lines).map(shortened));
-  let isAbridged = narrow.join() !== whole.join();
-  for (let unit = 4 * HEIGHT; ; unit *= 0.9) {
-    const texts = sections.flatMap(({ weight, head }, index) => {
-      const lines = narrow[index] ?? [];
+  const parts = sections.map(({ text, weight, rank }) => {
+    const lines = foldLibraryFrames(text.split('\n')).map(shortened);
+    const order = [...rank(lines).entries()].sort(([, a], [, b]) => a - b);
+    return { text, weight, lines, order };
+  });
+  let isAbridged = parts.some(({ text, lines }) => lines.join('\n') !== text);
+  for (let unit = 10 * HEIGHT; ; unit *= 0.95) {
+    const texts = parts.flatMap(({ weight, lines, order }) => {
       const room = Math.floor(unit * weight);
-      const kept = room < 3 && weight < 1 ? [] : clipped(lines, Math.max(3, room), head);
-      isAbridged ||= kept !== lines;
-      return kept.length > 0 ? kept.flatMap(wrap).join('\n') : [];
+      const kept = clipped(lines, order, room);
+      isAbridged ||= lines.length > room;
+      const isDropped = weight < 1 && kept.length > room;
+      return isDropped ? [] : kept.flatMap(wrap).join('\n');
     });
     const text = [...texts, ...(isAbridged ? [HINT] : [])].join('\n\n');
     if (text.split('\n').length <= HEIGHT || unit < 0.5) return text;
@@ -57,9 +60,10 @@ const depthOf = (line: string): number => line.length - line.trimStart().length;
 /** Cuts a frame to one line, and other text to three. */
 function shortened(line: string): string {
   if (line.length <= REPORT_WIDTH) return line;
-  const [, name, place] = /^( +at .*) \((.*)\)$/.exec(line) ?? [];
+  const [, name, place] =
+    /^( +at .*) (\(.*\))$/.exec(line) ?? /^( +#\d+ .*) (\S+)$/.exec(line) ?? [];
   if (name === undefined || place === undefined) return withoutMiddle(line, 2.5 * REPORT_WIDTH);
-  const end = ` (${place.length > REPORT_WIDTH / 2 ? `…${place.slice(-REPORT_WIDTH / 2)}` : place})`;
+  const end = ` ${withoutMiddle(place, 0.6 * REPORT_WIDTH)}`;
   return withoutMiddle(name, REPORT_WIDTH - end.length) + end;
 }
 
@@ -69,26 +73,26 @@ function withoutMiddle(text: string, most: number): string {
   return `${text.slice(0, half)}…${text.slice(-half)}`.toWellFormed();
 }
 
-/** Shortens the details below a list's items first, and then leaves out lines in the middle. */
-function clipped(lines: string[], room: number, head: number): string[] {
+/** Keeps lines in the order of their ranks, and a count for each gap. */
+function clipped(
+  lines: readonly string[],
+  order: readonly (readonly [index: number, rank: number])[],
+  room: number,
+): readonly string[] {
   if (lines.length <= room) return lines;
-  const depth = depthOf(lines[1] ?? '');
-  const items: string[][] = [];
-  for (const line of lines) {
-    // The times in a list of faults are aligned on the right.
-    if (items.length > 1 && depthOf(line) > depth + 8) items.at(-1)?.push(line);
-    else items.push([line]);
+  const kept = new Set([-1, lines.length]);
+  let height = 1;
+  for (const [index, rank] of order) {
+    // A line splits its gap, shortens it or closes it.
+    height += Number(!kept.has(index - 1)) + Number(!kept.has(index + 1));
+    if (height > room && rank > 0) break;
+    kept.add(index);
   }
-  let kept = lines;
-  for (let most = room; most >= 3 && kept.length > room; most = Math.floor(most * 0.8))
-    kept = items.flatMap((item) => withoutLines(item, most, 1));
-  return withoutLines(kept, room, head);
-}
-
-function withoutLines(lines: string[], room: number, head: number): string[] {
-  if (lines.length <= room) return lines;
-  const first = 1 + Math.round((room - 2) * head);
-  const count = lines.length - room + 1;
-  const indent = ' '.repeat(depthOf(lines[first] ?? ''));
-  return lines.toSpliced(first, count, `${indent}… ${count} more lines`);
+  const indexes = [...kept].sort((a, b) => a - b);
+  return indexes.slice(1).flatMap((index, at) => {
+    const first = (indexes[at] ?? 0) + 1;
+    if (index - first < 2) return lines.slice(first, index + 1);
+    const indent = ' '.repeat(depthOf(lines[first] ?? ''));
+    return [`${indent}… ${index - first} more lines`, ...lines.slice(index, index + 1)];
+  });
 }

@@ -1,7 +1,11 @@
 /** Folds the frames of a language's own library. Other libraries stay, since they may be what is tested. */
 
 /** A frame of ours or of a sanitizer, with its indentation. */
-const FRAME = /^( +)(?:at|#\d+ 0x[\da-f]+ in) /;
+const FRAME = /^( +)(?:at|#\d+(?: 0x[\da-f]+ in)?) /;
+
+/** The standard libraries of C and C++ have source lines only in their headers. */
+const OWN_SOURCE =
+  /^(?!.*\/include\/c\+\+\/|(\w+ )?(testing|Catch|doctest)::).*\.[ch](c|h|pp|xx)?:\d+/;
 
 const library = new RegExp(
   [
@@ -10,7 +14,7 @@ const library = new RegExp(
     // Go
     String.raw`^(runtime|syscall|os|sync|testing|reflect|net|io|bufio|internal/[\w/]+|net/http)\.`,
     // The C library, and the runtimes of C++ and Rust
-    String.raw`^(__(?!main|original_main)|_Unwind_|rust_(panic|begin_unwind))`,
+    String.raw`^(__(?!main|original_main)|_Unwind_|_Exit |pthread_|rust_(panic|begin_unwind))`,
     // Inlined functions have no qualified names.
     String.raw`/include/c\+\+/|[(/]library/(std|core|alloc|test|panic_\w+)/src/`,
   ].join('|'),
@@ -18,7 +22,8 @@ const library = new RegExp(
 
 /** Whether a line is a frame of a standard library, a runtime or a test framework. */
 export function isLibraryFrame(line: string): boolean {
-  return FRAME.test(line) && library.test(line.replace(FRAME, ''));
+  const frame = line.replace(FRAME, '');
+  return frame !== line && library.test(frame) && !OWN_SOURCE.test(frame);
 }
 
 /** Replaces each series of such frames with its count, and the function that the program has called. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { foldLibraryFrames } from './library-frames.ts';
 import { formatReport } from './report.ts';
-import type { FailedRun, FaultPlace } from './result.ts';
+import type { FailedRun, Failure, FaultPlace } from './result.ts';
 import { investigate } from './search.ts';
 
 const many = <T>(length: number, make: (index: number) => T): T[] =>
@@ -47,6 +47,51 @@ test('a report of any size fits two screens, and keeps what matters most', () =>
   }
 });
 
+function reportOf(failure: Partial<Failure>, faults = runOf(20).faults): string {
+  const run = { ...runOf(20), faults, failure: { ...runOf(20).failure, ...failure } };
+  return formatReport({ original: run, shrunk: run, isReplayable: true });
+}
+
+test("a sanitizer's report keeps the access, the release and the allocation", () => {
+  const stacks = ['READ', 'freed', 'allocated', 'created', 'created'].map((what) =>
+    [
+      what,
+      ...many(30, (i) => `    #${i} ${i < 9 ? 'std::f() /include/c++/v1/map' : 'F() a.cc'}:${i}`),
+    ].join('\n'),
+  );
+  assert.match(
+    reportOf({ message: ['was stopped', ...stacks].join('\n\n') }),
+    /READ\n(.+\n)*.*a\.cc:9[^]*freed\n.*8 library frames\n(.+\n)*.*a\.cc:9[^]*allocated\n(.+\n)*.*a\.cc:9/,
+  );
+});
+
+test('a deadlock keeps the threads that wait for locks', () => {
+  const waits = many(40, (i) => (i === 17 || i === 22 ? 'mutex' : 'cond'));
+  const report = reportOf({
+    kind: 'deadlock',
+    message: waits.map((wait, i) => `    t${i} waits for a ${wait}`).join('\n'),
+    stacks: waits.map((wait, i) => ({
+      node: 'n0',
+      frames: `    at pthread_${wait}_ (?)\n    at F (a.c:${i})`,
+    })),
+  });
+  assert.match(report, /t17 waits.*t22 waits.*a\.c:17.*a\.c:22/s);
+});
+
+test('a power loss among many faults keeps its place, and the file that the failure names', () => {
+  const detail = [
+    ...many(50, (i) => `/db/${i}.sst loses bytes 0-9 [rule unsynced-data]`),
+    'at Flush (a.c:1)',
+  ].join('\n');
+  const faults = runOf(40).faults.map((fault, i) =>
+    i === 3 ? { ...fault, text: 'power loss', detail } : fault,
+  );
+  assert.match(
+    reportOf({ message: 'cannot read 31.sst.' }, faults),
+    /power loss.*\/db\/31\.sst loses.*at Flush/s,
+  );
+});
+
 test("only a language's own frames are folded", () => {
   const fold = (...names: string[]) =>
     foldLibraryFrames(names.map((name) => `    at ${name}`)).map((line) => line.trim());
@@ -58,6 +103,10 @@ test("only a language's own frames are folded", () => {
       'redb::open',
     ),
     ['… 2 library frames', 'at std::fs::write', 'at redb::open'],
+  );
+  assert.equal(
+    fold(...many(4, () => 'core::Put (db.cc:1:1)'), ...many(4, () => '__db_put (db.c:1:1)')).length,
+    8,
   );
   assert.deepEqual(fold('Put(std::string)', 'main.main', 'runtime.main', 'runtime.goexit'), [
     ...['at Put(std::string)', 'at main.main', '… 2 library frames'],

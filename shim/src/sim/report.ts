@@ -2,16 +2,19 @@
 import { powerLossSections } from './disk/verdict.ts';
 import { formatDuration } from './duration.ts';
 import { excerpt } from './excerpt.ts';
-import { incidentSections, restartRemarks } from './incidents.ts';
+import { incidentSections, restartRemarks, timedList } from './incidents.ts';
 import { fit, wrap, type Section } from './layout.ts';
 import { isLibraryFrame } from './library-frames.ts';
 import {
-  faultKindsOf,
-  type FailedRun,
-  type Failure,
-  type Fault,
-  type RunResult,
-} from './result.ts';
+  rankAll,
+  rankExpectation,
+  rankFaults,
+  rankMessage,
+  rankOutput,
+  rankStack,
+  rankVerdict,
+} from './line-ranks.ts';
+import { faultKindsOf, type FailedRun, type Failure, type RunResult } from './result.ts';
 import type { Finding, SearchResult } from './search.ts';
 import { SOURCE_LINE } from './stacks.ts';
 
@@ -20,6 +23,12 @@ const outputLines = { failed: 12, other: 4 };
 
 /** The most ways of crashing that a summary lists. */
 const MOST_CRASHES = 10;
+
+/** A frame that waits for a lock, in C, C++, Rust or Go. */
+const LOCKING = /pthread_(mutex|rwlock)_|mutex\S*lock|RwLock\S*::(read|write)/i;
+
+/** A stack in a sanitizer's report. */
+const SANITIZER_STACK = /^ +#0 /m;
 
 /** A count with its noun. */
 export function counted(count: number, noun: string): string {
@@ -50,20 +59,39 @@ export function formatReport(
     faults.length === 0
       ? `It needs no fault${shrunk.scriptedFaults ? ' from the seed' : ''}.`
       : `Faults${faults.length < total ? ` (shrunk from ${total} to ${faults.length})` : ''}:`;
+  const placed = faults.map((it) => ({ ...it, text: `${it.text} (${it.event} #${it.index})` }));
+  const outputs = outputSections(failure);
+  const rank = rankFaults([failure.message, ...outputs.map(({ text }) => text)].join('\n'));
   const sections = [
-    { text: formatHeadline(shrunk), weight: 2, head: 0.5 },
-    { text: [heading, ...faultLines(faults)].join('\n'), weight: 3, head: 0 },
-    ...incidentSections(shrunk).map((text) => ({ text, weight: 3, head: 0 })),
-    ...powerLossSections(shrunk, finding.ext4).map((text) => ({ text, weight: 3, head: 1 })),
-    ...exceptionSections(failure).map(essential),
+    ...headlineSections(formatHeadline(shrunk)),
+    ...[timedList(heading, placed), ...incidentSections(shrunk)].map((text) => ({
+      text,
+      weight: 4,
+      rank,
+    })),
+    ...(failure.hint ? [essential(failure.hint)] : []),
+    ...powerLossSections(shrunk, finding.ext4).map((text) => ({
+      text,
+      weight: 3,
+      rank: rankVerdict,
+    })),
+    ...exceptionSections(failure).map((text) => ({ text, weight: 1, rank: rankStack })),
     ...stackSections(failure),
-    ...outputSections(failure),
+    ...outputs,
     ...shrinkingSections(finding).map(essential),
   ];
   return options.full ? sections.map(({ text }) => text).join('\n\n') : fit(sections);
 }
 
-const essential = (text: string): Section => ({ text, weight: 1, head: 1 });
+const essential = (text: string): Section => ({ text, weight: 3, rank: rankAll });
+
+/** After the headline, a sanitizer shows the access, the release and the allocation, and then lesser stacks. */
+function headlineSections(headline: string): Section[] {
+  if (!SANITIZER_STACK.test(headline)) return [{ text: headline, weight: 2, rank: rankMessage }];
+  return headline
+    .split('\n\n')
+    .map((text, index) => ({ text, weight: index < 4 ? 2 : 2 / index, rank: rankStack }));
+}
 
 function shrinkingSections({ isReplayable, isCutShort }: Finding): string[] {
   if (!isReplayable) {
@@ -123,24 +151,23 @@ function separatorOf({ kind }: Failure): string {
   return kind === 'assertion' || kind === 'deadlock' ? ': ' : ' ';
 }
 
-function faultLines(faults: readonly Fault[]): string[] {
-  const width = faults.reduce((most, { node }) => Math.max(most, node.length), 0);
-  return faults.flatMap(({ timeMs, node, text, event, index, detail }) => [
-    `  ${(timeMs / 1000).toFixed(6).padStart(11)} s  ${node.padEnd(width)}  ${text} (${event} #${index})`,
-    ...(detail ? [detail] : []),
-  ]);
-}
-
 /** Threads with the same stack share a section. */
-function stackSections({ stacks, exception }: Failure): Section[] {
-  const groups = Map.groupBy(stacks, ({ node, frames }) => `${node}\n${frames}`);
-  let rank = 0;
-  const sections = [...groups.values()].map((group, index) => {
+function stackSections({ kind, message, stacks, exception }: Failure): Section[] {
+  const groups = [...Map.groupBy(stacks, ({ node, frames }) => `${node}\n${frames}`).values()];
+  if (kind === 'deadlock' || kind === 'time-limit') {
+    // No thread has failed. Many with one stack are likely to be an idle pool.
+    const order = (group: typeof stacks): number =>
+      LOCKING.test(group[0]?.frames ?? '') ? 0 : group.length;
+    groups.sort((a, b) => order(a) - order(b));
+  }
+  const share = SANITIZER_STACK.test(message) ? 0.4 : 1.2;
+  let busy = 0;
+  const sections = groups.map((group, index) => {
     const threads = group.map(({ thread }) => thread ?? 'the main thread').join(', ');
     const { node, frames = '' } = group[0] ?? {};
     const isIdle = index > 0 && frames.split('\n').every(isLibraryFrame);
-    const weight = isIdle ? 0.1 : 0.9 ** rank++;
-    return { text: `Stack of ${threads} on ${node}:\n${frames}`, weight, head: 1 };
+    const weight = isIdle ? 0.1 : share * 0.8 ** busy++;
+    return { text: `Stack of ${threads} on ${node}:\n${frames}`, weight, rank: rankStack };
   });
   const all = exception ? [exception, ...stacks] : stacks;
   const hasNoLines = all.length > 0 && !all.some(({ frames }) => SOURCE_LINE.test(frames));
@@ -160,9 +187,9 @@ function outputSections({ output, unflushed = {}, node }: Failure): Section[] {
         if (text.trim() === '') return [];
         const lines = excerpt(text, most).map((line) => `    ${line}`);
         // A longer excerpt begins with a failed expectation.
-        const head = lines.length > most ? 0.9 : 0;
-        const weight = name === node ? 3 : 0.7 * 0.9 ** index;
-        return [{ text: [heading, ...lines].join('\n'), weight, head }];
+        const [rank, share] = lines.length > most ? [rankExpectation, 3] : [rankOutput, 1.5];
+        const weight = name === node ? share : 0.7 * 0.9 ** index;
+        return [{ text: [heading, ...lines].join('\n'), weight, rank }];
       };
       return [
         ...section(`Last output of ${name}:`, output),

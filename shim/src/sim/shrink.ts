@@ -94,6 +94,7 @@ class Shrinker {
 
   /** Whether these faults fail in the same way, and so are the best. */
   async #attempt(faults: readonly FaultPlace[]): Promise<boolean> {
+    if (this.isCutShort) return false;
     const { failure, faults: present } = this.best;
     const key = faults.map((each) => [each.node, each.kind, each.event, each.index]).join('\n');
     if (faults.length >= present.length || this.#tried.has(key)) return false;
