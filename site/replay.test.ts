@@ -106,6 +106,21 @@ test('a compiled workload is replayed with its faults and its history', async ()
   await shows(page, '[role="listbox"]', 'ok 1 unwritten');
 });
 
+test('a file keeps its file system and its restarts', async () => {
+  const scripted = await buildRace('../scripted/subject.c', '-O0');
+  const sim = await simulation({
+    nodes: [{ program: scripted, args: ['crash-once', 'exit', '3'], restart: 'on-failure' }],
+    fileSystem: 'ext4:1',
+    restartOn: [3],
+  });
+  const { shrunk } = (await sim.search()).finding ?? assert.fail();
+  await open();
+  await choose('failure.json', await sim.failureFile(shrunk));
+  await partShows('verdict', `the hash is ${shrunk.hash} again`);
+  await partShows('report', 'undoes mkdir /mark [rule ext4-journal]');
+  await partShows('report', 'exited with status 3, and restarted');
+});
+
 test('a file is replayed with its hash, and each step has its own disk and system calls', async () => {
   await open();
   // Tools such as `jq -S` move the key `format` behind the programs.

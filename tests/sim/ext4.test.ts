@@ -98,7 +98,7 @@ for (const name of ['missing-checksum', 'missing-barrier', 'dsync-of-header', 'm
   test(`ext4 exposes ${name}, and its twin passes`, longOnly, async () => {
     const { finding } = await (await simulate(name, { fileSystem: 'ext4' })).search({ seeds: 300 });
     assert(finding?.isReplayable);
-    assert.match(formatReport(finding), /\[rule ext4-.*which this run has used/s);
+    assert.match(formatReport(finding), /\[rule ext4-.*which this run has used.*ignore O_DIRECT/s);
     const twin = await simulate(
       name,
       { fileSystem: 'ext4', faults: ['kill', 'power', 'disk'] },

@@ -70,8 +70,19 @@ test('a program moves its own clock', async () => {
 });
 
 test('a single program crashes itself at a line', async () => {
-  const { failure, starts } = await run([node('a', 'once', 'power-off . 100\n', 'abort')]);
+  const { failure, starts } = await run([
+    node('a', 'once', 'power-off . 100\nunreached\n', 'abort'),
+  ]);
   assert.deepEqual([failure, starts], [undefined, ['a 0.1']]);
+});
+
+test("a run under ext4 has the time limit that it has in ext4's own simulation", async () => {
+  const nodes = [node('a', 'crash-once', 'sleep-if-marked')];
+  const sim = await simulation({ nodes, faults: [], fileSystem: 'ext4:1' });
+  assert((await sim.run(1)).timeMs < 1000);
+  const { hash, failure, timeMs } = await sim.run(1, { fileSystem: 'ext4:2' });
+  assert(failure === undefined && timeMs > 1_000_000);
+  assert.equal(hash, (await run(nodes, { fileSystem: 'ext4:2' })).hash);
 });
 
 test('threads, processes and nodes share one history', async () => {

@@ -486,8 +486,9 @@ export class ProgramNode extends Machine {
       this.run.clock.after(pauseMs, this.#hold());
       return;
     }
+    const hint = isOrderly ? this.#restarter.hintAfter(status) : undefined;
     if (unmet !== undefined) {
-      this.run.failWith('status', this, unmet, causeInGo);
+      this.run.failWith('status', this, unmet, causeInGo, hint);
       return;
     }
     if (status === 0 || isJudged) {
@@ -514,7 +515,7 @@ export class ProgramNode extends Machine {
         this,
         `exited with status ${status}${suffix}`,
         causeInGo ?? cause,
-        isOrderly ? this.#restarter.hintAfter(status) : undefined,
+        hint,
       );
     } else if (message.startsWith('deadlock')) {
       this.run.failWith('deadlock', this, message.trimEnd());

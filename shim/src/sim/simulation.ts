@@ -76,6 +76,8 @@ interface Pilot {
   readonly census: readonly EventCount[];
   readonly timeLimitMs: number;
   readonly livelockMs: number;
+  /** Whether a program has requested a power loss, so that the file system matters. */
+  readonly hasLostPower: boolean;
 }
 
 class Simulator implements Simulation {
@@ -149,7 +151,17 @@ class Simulator implements Simulation {
 
   async #run(seed: number, options: RunOptions): Promise<RunResult> {
     checkSeed(seed);
-    const { census, timeLimitMs, livelockMs } = (this.#pilot ??= await this.#runPilot());
+    // A run must be the same when its file system is the simulation's. A recording has only one pilot.
+    const { fileSystem = this.#setup.fileSystem } = this.#setup.workload ? this.#setup : options;
+    if (
+      !this.#recording &&
+      this.#pilot?.hasLostPower &&
+      this.#pilot.identity.fileSystem !== fileSystem
+    )
+      this.#pilot = undefined;
+    const { census, timeLimitMs, livelockMs } = (this.#pilot ??= await this.#runPilot({
+      fileSystem,
+    }));
     const faults = options.faults ? { places: options.faults } : { census };
     const context = { faults, timeLimitMs, livelockMs, isPilot: false };
     const { run, result } = await this.#execute(seed, context, options);
@@ -161,7 +173,7 @@ class Simulator implements Simulation {
   /** Resolves to undefined if the workload does not repeat its runs. */
   async #record(failed: FailedRun, ext4: Ext4Verdict | undefined): Promise<Recording | undefined> {
     const ofPilot: Call[] = [];
-    this.#pilot = await this.#runPilot(ofPilot);
+    this.#pilot = await this.#runPilot({ calls: ofPilot });
     const pilot = { ...this.#pilot.identity, calls: ofPilot };
     const runs: RecordedRun[] = [];
     for (const { seed, faults, fileSystem = 'strict', hash } of [failed].concat(ext4?.run ?? [])) {
@@ -175,7 +187,7 @@ class Simulator implements Simulation {
     return { pilot, runs, builtIn, ext4: ext4 && { verdict: ext4.verdict, runs: ext4.runs } };
   }
 
-  async #runPilot(calls?: Call[]): Promise<Pilot> {
+  async #runPilot({ calls, fileSystem }: RunOptions): Promise<Pilot> {
     const given = this.#setup.timeLimitMs;
     const limits = { timeLimitMs: given ?? USUAL_LIMIT_MS, livelockMs: Infinity };
     const context = { faults: { places: [] }, ...limits, isPilot: true };
@@ -183,7 +195,7 @@ class Simulator implements Simulation {
     const { run, result } = await this.#execute(0, context, {
       isQuick: true,
       calls,
-      fileSystem: this.#recording?.pilot.fileSystem,
+      fileSystem: this.#recording?.pilot.fileSystem ?? fileSystem,
     });
     const { timeMs, failure } = result;
     const hasEnded = failure?.kind !== 'time-limit' && failure?.kind !== 'deadlock';
@@ -191,7 +203,8 @@ class Simulator implements Simulation {
     const timeLimitMs = given ?? Math.max(USUAL_LIMIT_MS, needed);
     const livelockMs = Math.max(LIVELOCK_MS, this.#setup.watchdogMs, run.cpuMs * LIMIT_PER_PILOT);
     const identity = { fileSystem: run.fileSystem, hash: result.hash };
-    return { identity, census: run.schedule.census(), timeLimitMs, livelockMs };
+    const hasLostPower = run.scriptedFaults.some(({ kind }) => kind === 'power');
+    return { identity, census: run.schedule.census(), timeLimitMs, livelockMs, hasLostPower };
   }
 
   async #execute(

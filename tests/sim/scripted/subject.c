@@ -43,10 +43,22 @@ static void UseHeader(void) {
   backtab_fail(1);
   backtab_invoke_append(1, "a key", "\"\\\n\xff");
   backtab_unknown(1);
+  static char large[300000];
+  memset(large, 'x', sizeof large - 1);
+  backtab_invoke_put(1, "large", large);
+  backtab_ok(1);
   backtab_invoke_put(1, "", "");
   backtab_ok(1);
   backtab_invoke_get(1, "a key");
   backtab_ok_get(1, "nil\"\\\n\xff");
+}
+
+// The power loss can take /mark.
+static void CrashOnce(void) {
+  if (mkdir("/crashed", 0700) != 0) return;
+  sync();
+  mkdir("/mark", 0700);
+  backtab_request("power-off . 1");
 }
 
 int main(int argc, char **argv) {
@@ -60,6 +72,10 @@ int main(int argc, char **argv) {
       sync();
     } else if (strcmp(word, "sleep") == 0) {
       sleep(strtol(argv[++i], NULL, 10));
+    } else if (strcmp(word, "crash-once") == 0) {
+      CrashOnce();
+    } else if (strcmp(word, "sleep-if-marked") == 0) {
+      if (access("/mark", F_OK) == 0) sleep(1000);
     } else if (strcmp(word, "time") == 0) {
       printf("%lld\n", (long long)time(NULL));
     } else if (strcmp(word, "concurrently") == 0) {

@@ -99,6 +99,8 @@ export class Control implements Model {
   #take(channel: Channel, text: string): void {
     const { life } = channel;
     for (const piece of text.split(/(?<=\n)/)) {
+      // An earlier line can have crashed the writer.
+      if (life.signal.aborted) return;
       channel.rest += piece;
       const isTooLong = channel.rest.length > LONGEST_LINE;
       if (!isTooLong && !piece.endsWith('\n')) return;

@@ -13,6 +13,9 @@ const trials = { least: 4, most: 64, budgetMs: 10_000 };
 /** The most characters of another failure's message in a report. */
 const MESSAGE_LENGTH = 150;
 
+/** The losses of data that Linux can have written early, at a request that the simulated disk does not see. */
+const LOST_DATA = /\[rule ext4-(?!journal)/;
+
 /** What the faults of a failure do under ext4's rules. */
 export interface Ext4Verdict {
   /**
@@ -86,6 +89,11 @@ export function powerLossSections(run: FailedRun, ext4: Ext4Verdict | undefined)
       'With its default dioread_nolock, ext4 can leave zeros in new blocks, which these rules omit.',
     );
   }
+  if (powerLossesOf(ext4?.run ?? run).some((detail) => LOST_DATA.test(detail))) {
+    verdict.push(
+      'These rules ignore O_DIRECT and sync_file_range. If the lost data was written with them, ext4 keeps it from its next commit on.',
+    );
+  }
   return [[...verdict, ...rules].join('\n')];
 }
 
@@ -96,7 +104,7 @@ function verdictLines(ext4: Ext4Verdict | undefined): string[] {
   if (run === undefined) {
     return verdict === 'passes'
       ? [
-          "The failure does not happen under ext4's rules with these faults: ext4 had made every change durable.",
+          "The failure does not happen under ext4's rules with these faults: syncs or ext4's default timers had made every change durable.",
           `A power loss at another moment may still fail; search with ${option()}.`,
         ]
       : [
