@@ -63,7 +63,9 @@ function shortened(line: string): string {
   const [, name, place] =
     /^( +at .*) (\(.*\))$/.exec(line) ?? /^( +#\d+ .*) (\S+)$/.exec(line) ?? [];
   if (name === undefined || place === undefined) return withoutMiddle(line, 2.5 * REPORT_WIDTH);
-  const end = ` ${withoutMiddle(place, 0.6 * REPORT_WIDTH)}`;
+  // The directories matter less than the name.
+  const room = Math.max(REPORT_WIDTH / 4, REPORT_WIDTH - name.length - 3);
+  const end = ` ${place.length > room + 2 ? `${place.charAt(0)}…${place.slice(-room)}` : place}`;
   return withoutMiddle(name, REPORT_WIDTH - end.length) + end;
 }
 
