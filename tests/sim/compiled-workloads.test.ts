@@ -63,7 +63,7 @@ test('CTest takes the options for ext4, restarts and reports, and LLDB repeats i
   converse([join(cwd, 'out/gives-up.seed-1.json')], 1, [
     ['b CrashOnce'],
     ...Array.from({ length: 7 }, () => ['continue', 'CrashOnce'] as const),
-    ['continue'],
-    ['continue'],
+    ['continue', 'stop reason = exited with status 3'],
+    ['continue', 'exited with status = 1'],
   ]);
 });

@@ -49,6 +49,8 @@ export class Debuggee implements Model {
   #thrown: View | undefined;
   readonly #expectsThrow: boolean;
   #hasShownFailure = false;
+  /** The end of an earlier life is followed by a restart, and is not the failure. */
+  #isLastLife = false;
 
   /** Serves the stop before the start. */
   constructor(parts: DebuggeeParts) {
@@ -66,8 +68,9 @@ export class Debuggee implements Model {
     this.interrupt();
   }
 
-  start({ node, host }: Life): void {
+  start({ node, host, number }: Life): void {
     if (node.name !== this.#parts.node) return;
+    this.#isLastLife = number === this.#parts.survey.lastLife;
     host.debugger = this.#threads.restart();
     this.#step = this.#killed = undefined;
   }
@@ -125,7 +128,8 @@ export class Debuggee implements Model {
 
   #trapped(thread: Thread, isInProgram: boolean, message: string): void {
     const { failure, node } = this.#parts;
-    const endsNode = this.#threads.isInFirstProcess(thread) && failure?.node === node;
+    const endsNode =
+      this.#isLastLife && this.#threads.isInFirstProcess(thread) && failure?.node === node;
     if (isInProgram && endsNode && failure.kind === 'trap') {
       const isUncaught = this.#thrown?.threads[0].id === thread.id && calls(thread, /terminate/);
       this.#showFailure((isUncaught && this.#thrown) || this.#atSource(thread));
@@ -143,7 +147,7 @@ export class Debuggee implements Model {
   #arrived(thread: Thread, frame: Frame): void {
     const isHere = ({ script, offset }: Position): boolean =>
       script === frame.code.script && offset === frame.offset;
-    if (this.#exits.some(isHere) && this.#threads.isInFirstProcess(thread))
+    if (this.#isLastLife && this.#exits.some(isHere) && this.#threads.isInFirstProcess(thread))
       this.#showFailure(this.#atSource(thread));
     const rows = frame.hasSource ? frame.code.rowsAt(frame.body, frame.offset) : [];
     for (let pc = -1, isAtBreakpoint = false; ;) {

@@ -10,6 +10,8 @@ export class NodeSurvey {
   /** By thread: the numbers of its last waits, among those of all threads. */
   readonly lastWaits: (readonly number[] | undefined)[] = [];
   waits = 0;
+  /** The number of its last life. */
+  lastLife = 0;
 }
 
 /** Watches a run. */
@@ -17,9 +19,10 @@ export class Survey implements Model {
   readonly nodes = new Map<string, NodeSurvey>();
   #hasFailed = false;
 
-  start({ node, host }: Life): void {
+  start({ node, host, number }: Life): void {
     const survey = this.nodes.get(node.name) ?? new NodeSurvey();
     this.nodes.set(node.name, survey);
+    survey.lastLife = number;
     host.debugger = {
       attach({ bytes, exports }) {
         if (!('backtab:call' in exports)) survey.modules.add(bytes);
