@@ -60,8 +60,10 @@ const depthOf = (line: string): number => line.length - line.trimStart().length;
 /** Cuts a frame to one line, and other text to three. */
 function shortened(line: string): string {
   if (line.length <= REPORT_WIDTH) return line;
-  const [, name, place] =
+  const [, qualified, place] =
     /^( +at .*) (\(.*\))$/.exec(line) ?? /^( +#\d+ .*) (\S+)$/.exec(line) ?? [];
+  // Go's names begin with the import path.
+  const name = qualified?.replace(/(?<=^ +at )[\w./-]+\/(?=\w)/, '');
   if (name === undefined || place === undefined) return withoutMiddle(line, 2.5 * REPORT_WIDTH);
   // The directories matter less than the name.
   const room = Math.max(REPORT_WIDTH / 4, REPORT_WIDTH - name.length - 3);

@@ -92,6 +92,16 @@ test('a power loss among many faults keeps its place, and the file that the fail
   );
 });
 
+test('a run under ext4 with the same status shows its other error', () => {
+  const shrunk = { ...runOf(1), faults: runOf(1).faults.map((it) => ({ ...it, kind: 'power' })) };
+  const run = { ...shrunk, failure: { ...shrunk.failure, output: { n0: 'bad checksum\n' } } };
+  const ext4 = { verdict: 'fails', runs: 1, run } as const;
+  assert.match(
+    formatReport({ original: shrunk, shrunk, isReplayable: true, ext4 }),
+    /ends differently: bad checksum/,
+  );
+});
+
 test("only a language's own frames are folded", () => {
   const fold = (...names: string[]) =>
     foldLibraryFrames(names.map((name) => `    at ${name}`)).map((line) => line.trim());

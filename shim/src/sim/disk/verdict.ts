@@ -1,5 +1,6 @@
 /** Finds out whether a failure with a power loss also happens under ext4's rules. */
 import { realHost } from '../engine.ts';
+import { excerpt } from '../excerpt.ts';
 import type { Recording } from '../recording/format.ts';
 import { hasFailed, type FailedRun, type RunResult } from '../result.ts';
 import type { RunOptions } from '../run-options.ts';
@@ -84,6 +85,9 @@ export function powerLossSections(run: FailedRun, ext4: Ext4Verdict | undefined)
   const verdict = run.fileSystem
     ? ["The failure happens under ext4's rules (data=ordered), which this run has used."]
     : verdictLines(ext4);
+  // One exit status can stand for different errors.
+  const words = ext4?.run?.failure.kind === 'status' && lastWordsOf(ext4.run);
+  if (words && words !== lastWordsOf(run)) verdict.push(`Its output ends differently: ${words}`);
   if (ext4?.verdict === 'not-found' && details.some((detail) => detail.includes(ZEROS))) {
     verdict.push(
       'With its default dioread_nolock, ext4 can leave zeros in new blocks, which these rules omit.',
@@ -121,6 +125,11 @@ function verdictLines(ext4: Ext4Verdict | undefined): string[] {
     `    ${`${node}: ${cause.replace(/\n.*/s, '')}`.slice(0, MESSAGE_LENGTH)}`,
     replay,
   ];
+}
+
+function lastWordsOf({ failure: { node, output } }: FailedRun): string | undefined {
+  const [, text = ''] = Object.entries(output).find(([name]) => name === node) ?? [];
+  return excerpt(text, 1).at(-1);
 }
 
 /** The details of a run's power losses. */
