@@ -1,5 +1,6 @@
 /** Finds out whether a failure with a power loss also happens under ext4's rules. */
 import { realHost } from '../engine.ts';
+import { excerpt } from '../excerpt.ts';
 import type { Recording } from '../recording/format.ts';
 import { hasFailed, type FailedRun, type RunResult } from '../result.ts';
 import type { RunOptions } from '../run-options.ts';
@@ -12,6 +13,9 @@ const trials = { least: 4, most: 64, budgetMs: 10_000 };
 
 /** The most characters of another failure's message in a report. */
 const MESSAGE_LENGTH = 150;
+
+/** The losses of data that Linux can have written early, at a request that the simulated disk does not see. */
+const LOST_DATA = /\[rule ext4-(?!journal)/;
 
 /** What the faults of a failure do under ext4's rules. */
 export interface Ext4Verdict {
@@ -81,9 +85,17 @@ export function powerLossSections(run: FailedRun, ext4: Ext4Verdict | undefined)
   const verdict = run.fileSystem
     ? ["The failure happens under ext4's rules (data=ordered), which this run has used."]
     : verdictLines(ext4);
+  // One exit status can stand for different errors.
+  const words = ext4?.run?.failure.kind === 'status' && lastWordsOf(ext4.run);
+  if (words && words !== lastWordsOf(run)) verdict.push(`Its output ends differently: ${words}`);
   if (ext4?.verdict === 'not-found' && details.some((detail) => detail.includes(ZEROS))) {
     verdict.push(
       'With its default dioread_nolock, ext4 can leave zeros in new blocks, which these rules omit.',
+    );
+  }
+  if (powerLossesOf(ext4?.run ?? run).some((detail) => LOST_DATA.test(detail))) {
+    verdict.push(
+      'These rules ignore O_DIRECT and sync_file_range. If the lost data was written with them, ext4 keeps it from its next commit on.',
     );
   }
   return [[...verdict, ...rules].join('\n')];
@@ -96,7 +108,7 @@ function verdictLines(ext4: Ext4Verdict | undefined): string[] {
   if (run === undefined) {
     return verdict === 'passes'
       ? [
-          "The failure does not happen under ext4's rules with these faults: ext4 had made every change durable.",
+          "The failure does not happen under ext4's rules with these faults: syncs or ext4's default timers had made every change durable.",
           `A power loss at another moment may still fail; search with ${option()}.`,
         ]
       : [
@@ -113,6 +125,11 @@ function verdictLines(ext4: Ext4Verdict | undefined): string[] {
     `    ${`${node}: ${cause.replace(/\n.*/s, '')}`.slice(0, MESSAGE_LENGTH)}`,
     replay,
   ];
+}
+
+function lastWordsOf({ failure: { node, output } }: FailedRun): string | undefined {
+  const [, text = ''] = Object.entries(output).find(([name]) => name === node) ?? [];
+  return excerpt(text, 1).at(-1);
 }
 
 /** The details of a run's power losses. */
