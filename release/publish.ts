@@ -6,7 +6,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { root } from '../builder/checkout.ts';
 import { ToolError } from '../builder/errors.ts';
@@ -39,31 +38,31 @@ function packageIn(tarball: string): Package {
   return { tarball, name, version };
 }
 
-/** A scope's registry in the user's .npmrc would take precedence over `--registry`. */
+/** A scope's registry in the user's .npmrc would take precedence over `--registry`, and other settings change the output. */
 const flagsFor = ({ href }: URL): string[] => [
   `--registry=${href}`,
   `--@backtab:registry=${href}`,
-  '--no-update-notifier',
+  ...['--json=false', '--color=false', '--dry-run=false', '--loglevel=warn'],
 ];
 
 /** @throws ToolError if the registry has other contents under this version */
 function isPublished({ tarball, name, version }: Package, registry: URL): boolean {
-  const args = ['view', `${name}@${version}`, 'dist.integrity', '--fetch-retries=0'];
-  const options = { cwd: tmpdir(), encoding: 'utf8' } as const;
+  const args = ['view', `${name}@${version}`, 'dist.shasum', '--fetch-retries=0'];
+  const options = { cwd: root, encoding: 'utf8' } as const;
   const { status, stdout, stderr } = spawnSync('npm', [...args, ...flagsFor(registry)], options);
   const code = / code (\w+)/.exec(stderr)?.[1] ?? 'npm view failed';
   if (status !== 0 && code !== 'E404')
     throw new ToolError(`cannot ask the registry (${code}); check its URL, and run npm login`);
   if (status !== 0 || stdout.trim() === '') return false;
-  if (stdout.trim() === `sha512-${hash('sha512', readFileSync(tarball), 'base64')}`) return true;
+  if (stdout.trim() === hash('sha1', readFileSync(tarball))) return true;
   throw new ToolError(`the registry has other contents as ${name}@${version}; raise the version`);
 }
 
 function upload({ tarball, name, version }: Package, registry: URL): void {
   const tag = version.includes('-') ? ['--tag=next'] : [];
-  const args = ['publish', tarball, '--access=public', '--loglevel=warn', ...tag];
+  const args = ['publish', tarball, '--access=public', ...tag];
   // npm may ask for a one-time password.
-  const options = { cwd: tmpdir(), stdio: 'inherit' } as const;
+  const options = { cwd: root, stdio: 'inherit' } as const;
   if (spawnSync('npm', [...args, ...flagsFor(registry)], options).status === 0) return;
   throw new ToolError(`${name} was not published; fix what npm reports, and run this again`);
 }

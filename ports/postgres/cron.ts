@@ -5,7 +5,6 @@ import { inUserSession, type Login } from './protocol.ts';
 
 /** The longest wait for the scheduler, or for jobs, which may need a lock that the test holds. */
 const PATIENCE_MS = 10_000;
-const POLL_MS = 10;
 
 /**
  * The settings that make jobs run in the URL's database, with or without a password. They are undefined unless
@@ -25,21 +24,25 @@ export function cronSettings(
   };
 }
 
+/** The libraries that arguments preload, as a setting. */
+export function preloadedBy(args: readonly string[] = []): Record<string, string> {
+  const libraries = /shared.preload.libraries=(.*)/i.exec(args.join('\n'))?.[1];
+  return libraries === undefined ? {} : { shared_preload_libraries: libraries };
+}
+
 /** The rules of a clock whose steps resolve when the jobs that were due have run. */
 export function cronClock(login: Login): ClockRules {
   return {
     ...CLOCK,
     async around(running, step, method) {
-      try {
-        if (!(await announce(running, login, 'hold', 'held'))) {
-          throw new Error(
-            "the clock was not changed, because pg_cron's scheduler does not answer; check that the database in cron.database_name exists, and that no transaction has locked pg_cron's tables",
-          );
-        }
-        await step();
-      } finally {
-        await announce(running, login, method, 'idle');
+      if (!(await announce(running, login, 'hold', 'held'))) {
+        await announce(running, login, 'set');
+        throw new Error(
+          "the clock was not changed, because pg_cron's scheduler does not answer; check that the database in cron.database_name exists, and that no transaction has locked pg_cron's tables",
+        );
       }
+      await step();
+      await announce(running, login, method, 'idle');
     },
   };
 }
@@ -49,17 +52,19 @@ async function announce(
   { connect }: Running,
   login: Login,
   phase: string,
-  answer: string,
+  answer?: string,
 ): Promise<boolean> {
   let hasAnswered = false;
   const refusal = await inUserSession(connect, login, async (query) => {
     // A replica has no scheduler.
     const [isReplica] = await query(`SET backtab.cron_step = '${phase}'; SHOW in_hot_standby`);
-    for (let waitedMs = 0; waitedMs < PATIENCE_MS; waitedMs += POLL_MS) {
+    for (let waitedMs = 0; answer !== undefined && waitedMs < PATIENCE_MS;) {
       const [shown] = await query('SHOW backtab.cron_step');
       hasAnswered = isReplica === 'on' || shown === answer;
       if (hasAnswered) return;
-      await sleep(POLL_MS);
+      const pauseMs = 5 + waitedMs / 10;
+      await sleep(pauseMs);
+      waitedMs += pauseMs;
     }
   });
   if (refusal === undefined) return hasAnswered;

@@ -17,7 +17,7 @@ import { warnOfDockerVariables, type DockerVariables } from '../shared/warnings.
 import { changesOf } from './changes.ts';
 import { targetOf } from './clients.ts';
 import { CLOCK } from './clock.ts';
-import { cronClock, cronSettings } from './cron.ts';
+import { cronClock, cronSettings, preloadedBy } from './cron.ts';
 import { FORMATS, timeZoneOf } from './defaults.ts';
 import { DATA, dataDirectoryOf, directoryIn, USUAL_DIRECTORY } from './directories.ts';
 import { load } from './init.ts';
@@ -224,7 +224,7 @@ async function loaded(options: PostgresOptions): Promise<FrozenDisk> {
       ...given,
       init,
       skipUnnumbered: options.skipUnnumbered,
-      settings,
+      settings: { ...preloadedBy(options.args), ...settings },
       files,
       // pg_cron stores it with each job.
       port: options.port,

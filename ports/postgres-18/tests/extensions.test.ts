@@ -1,5 +1,7 @@
 /** pg_cron under the test clock, and pgTAP. */
 import assert from 'node:assert/strict';
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, suite, test } from 'node:test';
 import type * as Postgres from '../server.ts';
 import { ServerProject } from '../../../release/servers/packed.ts';
@@ -69,6 +71,13 @@ suite('the extensions of version 18', async () => {
     await checkJobs(server, 2020);
     await server.clock.set('2010-06-10T02:59:50Z');
     await until(async () => (await takeRuns(server)).includes('nightly'));
+  });
+
+  test('arguments preload it too, also for a new directory with another port', async () => {
+    const args = ['-c', 'shared_preload_libraries=pg_cron'];
+    const mounts = [{ path: '/data', bind: mkdtempSync(join(project.directory, 'data-')) }];
+    await using server = await start({ args, init, mounts, port: 6000, password: 'secret' });
+    await checkJobs(server, 2020);
   });
 
   test('a job that waits for a lock of the test does not block the clock', async () => {

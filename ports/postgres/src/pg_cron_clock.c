@@ -25,11 +25,10 @@ static void difference(TimestampTz from, TimestampTz to, long* seconds, int* mic
 List* CurrentTaskList(void);
 
 // A client sets `hold`, sees `held`, steps the clock, sets `set` or `advance`, and sees `idle`.
-enum Phase { kIdle, kHold, kHeld, kSet, kAdvance, kRunning };
+enum Phase { kIdle, kHold, kHeld, kSet, kAdvance };
 static const struct config_enum_entry phases[] = {
     {"idle", kIdle, false}, {"hold", kHold, false},       {"held", kHeld, false},
-    {"set", kSet, false},   {"advance", kAdvance, false}, {"running", kRunning, false},
-    {NULL, 0, false}};
+    {"set", kSet, false},   {"advance", kAdvance, false}, {NULL, 0, false}};
 
 static volatile struct {
   int phase;
@@ -48,7 +47,7 @@ static bool was_due(const CronTask* task, TimestampTz from, TimestampTz to) {
   if (task->secondsInterval > 0 || (schedule->flags & WHEN_REBOOT) != 0) return false;
   // The rarest date is 29 February.
   to = Min(to, from + 8 * 366 * USECS_PER_DAY);
-  while ((from += USECS_PER_MINUTE) <= to)
+  while ((from += USECS_PER_MINUTE) <= to && !got_sigterm)
     if (ShouldRunTask(schedule, from, true, true)) return true;
   return false;
 }
@@ -69,6 +68,8 @@ static void follow_step(void) {
   from = GetCurrentTimestamp();
   StartAllPendingRuns(tasks, from);
 
+  // The client may have given up while the jobs' table was locked.
+  if (shared->phase != kHold) return;
   shared->phase = kHeld;
   for (int waits = 0; shared->phase == kHeld && !got_sigterm && waits < 60; waits++)
     WaitForLatch(MaxWait);
@@ -84,7 +85,6 @@ static void follow_step(void) {
     if (shared->phase == kAdvance && task->isActive && task->pendingRunCount == 0)
       task->pendingRunCount = was_due(task, minute_of(from), to) ? 1 : 0;
   }
-  if (shared->phase != kHold) shared->phase = kRunning;
 }
 
 static List* tasks_after_step(void) {
@@ -96,7 +96,7 @@ static List* tasks_after_step(void) {
   foreach_ptr(CronTask, task, tasks) {
     if (task->state != CRON_TASK_WAITING || task->pendingRunCount > 0) return tasks;
   }
-  if (shared->phase == kRunning) shared->phase = kIdle;
+  if (shared->phase != kHold) shared->phase = kIdle;
   return tasks;
 }
 

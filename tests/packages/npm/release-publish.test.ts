@@ -68,7 +68,7 @@ test('a new project installs the published packages by their names', async (t) =
   // This is the same registry, under an address that does not count as local.
   assert.match(publish(1, `http://[::ffff:127.0.0.1]:${port}/`), /not passed a whole make release/);
   assert.match(publish(1), /ENEEDAUTH[^]*backtab was not published/);
-  configure(...elsewhere, `//127.0.0.1:${port}/:_authToken=any`);
+  configure(...elsewhere, 'json=true', 'dry-run=true', `//127.0.0.1:${port}/:_authToken=any`);
   assert.match(publish(0), /Published now: 1\. Already there: 0\./);
   for (const name of ['sdk', 'postgres-18']) await add(name);
   assert.match(publish(0), /Published now: 2\. Already there: 1\./);
