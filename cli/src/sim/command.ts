@@ -438,6 +438,7 @@ class SimCommand {
       finding,
       isOfFile ? 'shrunk' : `seed-${seed}`,
     ));
+    const hasCrashes = faultKindsOf(finding.shrunk).some((kind) => /kill|power/.test(kind));
     await this.#print([
       ...this.#reportLines(finding),
       // Only its runner can start a test in the same way.
@@ -447,6 +448,7 @@ class SimCommand {
         : [
             'Replay the shrunk run, from a file that has all it needs:',
             ...commandLines(['backtab', 'sim', saved]),
+            ...(hasCrashes ? ['Add --crashes DIR to repeat its crashes on Linux.'] : []),
           ]),
       '',
     ]);

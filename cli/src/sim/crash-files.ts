@@ -32,7 +32,7 @@ export function parseCrashDirectory(option: string, path: string): string {
 /** Replays a run, and writes its crashes. Resolves to the lines that describe them. */
 export async function writeCrashes(
   sim: Simulation,
-  run: Pick<RunResult, 'seed' | 'faults'>,
+  run: RunResult,
   directory: string,
 ): Promise<string[]> {
   const lines: string[] = [];

@@ -109,7 +109,7 @@ export interface Life {
   readonly diskErrors: DiskErrors;
   /** Present in a run that finds out which files a test needs. */
   readonly onDemand?: OnDemand | undefined;
-  /** Told of each change and each `fsync` of its disks. {@link Model.start} may set it. */
+  /** Told of each `fsync`, and each change of a name or of a named file. {@link Model.start} may set it. */
   ondiskcall?: (call: string, paths?: readonly string[], bytes?: number) => void;
 }
 

@@ -1,4 +1,5 @@
 // Changes files with each kind of call, from two threads and a child, and prints its progress.
+#define _GNU_SOURCE
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -39,6 +40,7 @@ int main(void) {
   for (int round = 0; round < 2; round++) {
     write(open("d/new", O_WRONLY | O_CREAT | O_TRUNC | O_SYNC, 0600), "synced", 6);
   }
+  write(open("d", O_TMPFILE | O_WRONLY, 0600), "unnamed", 7);
   symlink("file", "d/symlink");
   mkdir("d/d", 0700);
   rmdir("d/d");

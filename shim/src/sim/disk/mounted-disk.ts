@@ -67,7 +67,7 @@ export class MountedDisk extends Disk {
       node.data.write(fileSystem.order, offset, part);
       this.#dataChanged(file, node);
       life.node.record('write', `${path}: ${part.length} bytes at ${offset}`, part);
-      life.ondiskcall?.(pending ? 'store' : 'write', [path], part.length);
+      if (file.nlink > 0) life.ondiskcall?.(pending ? 'store' : 'write', [path], part.length);
     };
     if (pending === undefined) {
       // Linux looks for a fatal signal before each page.
@@ -101,7 +101,7 @@ export class MountedDisk extends Disk {
     node.data.resize(fileSystem.order, size);
     this.#dataChanged(file, node);
     life.node.record('write', `${fileSystem.pathOf(node)}: size ${size}`);
-    life.ondiskcall?.('truncate', [fileSystem.pathOf(node)]);
+    if (file.nlink > 0) life.ondiskcall?.('truncate', [fileSystem.pathOf(node)]);
     life.crashPoint('truncation');
   }
 

@@ -24,7 +24,7 @@ const NEWLINE = 10;
 /** @param use - can read the disks until it has finished */
 export async function replayCrashes(
   sim: Simulation,
-  { seed, faults }: Pick<RunResult, 'seed' | 'faults'>,
+  { seed, faults, fileSystem }: RunResult,
   use: (crashes: readonly RecordedCrash[]) => Promise<void>,
 ): Promise<void> {
   const crashes: RecordedCrash[] = [];
@@ -48,7 +48,14 @@ export async function replayCrashes(
     if (type === 'message' && bytes) landmarks?.add('send');
     if (['stdout', 'stderr'].includes(type) && bytes?.includes(NEWLINE)) landmarks?.add('print');
   };
-  await sim.run(seed, { faults, model, onevent, isQuick: true, onstop: () => use(crashes) });
+  await sim.run(seed, {
+    faults,
+    fileSystem,
+    model,
+    onevent,
+    isQuick: true,
+    onstop: () => use(crashes),
+  });
 }
 
 /** While a node is down, its mounts are copies. */
