@@ -26,6 +26,7 @@
 #   go-oldest     the oldest Go that backtab go supports, from conda-forge
 #   badger        a database in Go, for the tests
 #   go-stores     further stores in Go, for `make sim-proof`
+#   c-stores      what native stores in C and C++ need, for `make sim-proof`
 #   go-libraries  common libraries of Go, for the tests
 #   gopls         the language server of Go, for the tests
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
@@ -33,6 +34,7 @@
 #   actionlint    the checker of the hosted CI workflow
 #   strace        shows a test which files the browsers flush
 #   gdb, etcd-3.5  for the native checks of `make sim-proof`
+#   strace        shows a test which files the browsers flush, and injects faults into native programs
 #   grpc          gRPC's native generators and a client
 #   uv            the installer of Python libraries that the docs use
 #   conda, newcomer   what `make minimal` and `make newcomer` need

@@ -199,6 +199,7 @@ export const developmentComponents: Record<string, Component> = {
   cmake: { needs: () => absent('cmake') },
   gdb: { needs: () => absent('gdb') },
   strace: { needs: () => absent('strace') },
+  'c-stores': { needs: () => absent('g++ libuv1-dev=/usr/include/uv.h redis-tools=redis-cli') },
   tests: {
     async needs(steps) {
       const llvm = await debianLlvm(steps);

@@ -1,3 +1,5 @@
+import { libraryScenarios } from './c-stores/libraries.ts';
+import { transactionScenarios } from './c-stores/transactions.ts';
 import { embeddedScenarios } from './embedded.ts';
 import { etcdBootstrap } from './etcd-bootstrap.ts';
 import { etcdScenarios } from './etcd.ts';
@@ -13,6 +15,8 @@ export const scenarios: readonly Scenario[] = [
   ...embeddedScenarios,
   ...redisScenarios,
   ...goScenarios,
+  ...transactionScenarios,
+  ...libraryScenarios,
   ...postgresScenarios,
   etcdBootstrap,
   ...etcdScenarios,
