@@ -32,7 +32,6 @@
 #   node-20, node-24, node-26  these versions of Node.js, for `make release`
 #   migration-tools  those of Debian, with which a test compares the option init
 #   actionlint    the checker of the hosted CI workflow
-#   strace        shows a test which files the browsers flush
 #   gdb, etcd-3.5  for the native checks of `make sim-proof`
 #   strace        shows a test which files the browsers flush, and injects faults into native programs
 #   grpc          gRPC's native generators and a client

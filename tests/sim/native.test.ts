@@ -29,7 +29,7 @@ test('kill.sh leaves the files and the output of the simulated kill, at every ca
       });
       if (run.faults.length === 0 && index > 1) break;
       const directory = join(scratch, `${event}-${index}`);
-      const [line] = await writeCrashes(sim, run, directory);
+      const [line = ''] = await writeCrashes(sim, run, directory);
       const options = { cwd: join(directory, '1/before'), encoding: 'utf8' } as const;
       const { status, stderr } = spawnSync('sh', ['../kill.sh', native], options);
       assert.equal(status, 0, `${line}\n${stderr}`);
@@ -46,7 +46,7 @@ test('a power loss of a node that is down has the files that it restarts with', 
     nodes: [{ name: 'n', program }],
     faults: [],
     async workload(world) {
-      await new Promise((resolve) => void world.onOutput(resolve));
+      await new Promise((resolve) => world.onOutput(resolve));
       world.faults.kill('n');
       world.faults.powerOff('n');
     },

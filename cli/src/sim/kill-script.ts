@@ -11,6 +11,7 @@ const RENAMES = 'rename,renameat,renameat2';
 /** For each landmark, its system calls, and a shell pattern for their lines in `strace -y`. */
 const forms: Readonly<Record<string, readonly [calls: string, pattern: string]>> = {
   write: [WRITES, '*/$3">"*'],
+  line: [WRITES, '*/$3">"*'],
   create: ['open,openat,creat', '*O_CREAT*/$3">"* | creat*/$3">"*'],
   truncate: [
     'open,openat,creat,truncate,ftruncate,fallocate',
@@ -79,7 +80,7 @@ strace -f -y -z -s 200 -o /dev/fd/3 -e "trace=$traced" -e "inject=$traced:signal
   steps
   tracer=$(grep '^TracerPid:.[1-9]' "/proc/$pid/status") || exit 1
   grep -lsx "$tracer" /proc/[0-9]*/status | cut -d/ -f3 | xargs sh -c 'kill -KILL "$@"' sh
-  echo "kill.sh: killed after $line"
+  printf 'kill.sh: killed after %s\\n' "$line"
   cat >/dev/null
 } >&2
 `;

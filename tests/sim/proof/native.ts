@@ -21,7 +21,10 @@ export function runUntilKill(crash: string, command: readonly string[], cwd: str
 }
 
 /** The directory with what the last crash leaves. If that is a kill, the command writes the files itself. */
-export function afterLastCrash({ file, directory }: Confirmation, command: readonly string[]): string {
+export function afterLastCrash(
+  { file, directory }: Confirmation,
+  command: readonly string[],
+): string {
   const crash = crashesOf(file, directory).at(-1) ?? '';
   if (!existsSync(join(crash, 'before'))) return join(crash, 'after');
   runUntilKill(crash, command, join(crash, 'before'));

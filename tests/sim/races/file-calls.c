@@ -30,6 +30,10 @@ int main(void) {
     rename("d/new", "d/file");
     fsync(open("d", O_RDONLY));
     fprintf(stderr, "round %d\n", round);
+    // Its lines are longer natively.
+    FILE *log = fopen("log", "a");
+    fprintf(log, "%p\n", (void *)log);
+    fclose(log);
     link("d/file", "d/link");
   }
   if (fork() == 0) {

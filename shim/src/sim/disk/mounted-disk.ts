@@ -67,7 +67,7 @@ export class MountedDisk extends Disk {
       node.data.write(fileSystem.order, offset, part);
       this.#dataChanged(file, node);
       life.node.record('write', `${path}: ${part.length} bytes at ${offset}`, part);
-      if (file.nlink > 0) life.ondiskcall?.(pending ? 'store' : 'write', [path], part.length);
+      if (file.nlink > 0) life.ondiskcall?.(pending ? 'store' : 'write', [path], part);
     };
     if (pending === undefined) {
       // Linux looks for a fatal signal before each page.

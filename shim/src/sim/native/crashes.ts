@@ -4,7 +4,7 @@ import type { Model, SimNode } from '../model.ts';
 import { ProgramNode, type Crash } from '../node.ts';
 import type { RunResult, SimEvent } from '../result.ts';
 import type { Simulation } from '../simulation.ts';
-import { Landmarks, type Landmark } from './landmarks.ts';
+import { Landmarks, NEWLINE, type Landmark } from './landmarks.ts';
 
 /** A node's persistent disks at one moment, with the one at `/` first. */
 export type DiskStates = readonly { readonly path: string; tar(): ReadableStream<Uint8Array> }[];
@@ -18,8 +18,6 @@ export interface RecordedCrash {
   /** The life that it has ended. A node can also lose power while it is down. */
   readonly life: { readonly before: DiskStates; readonly way: readonly Landmark[] } | undefined;
 }
-
-const NEWLINE = 10;
 
 /** @param use - can read the disks until it has finished */
 export async function replayCrashes(

@@ -6,13 +6,15 @@
 
 /** Something that a program has done. */
 export interface Landmark {
-  /** A disk's call, such as `write`, `create` or `sync`; or `store` to a mapping, `print` or `send`. */
+  /** A disk's call, such as `write`, `create` or `sync`; or `line`, `store`, `print` or `send`. */
   readonly call: string;
   /** The last part of the path, because a native run has its own directory. It may be empty. */
   readonly name: string;
   /** The bytes of writes, and otherwise the calls, since the landmark before. */
   readonly count: number;
 }
+
+export const NEWLINE = 10;
 
 const countable = new Set(['write', 'rename', 'unlink']);
 const replies = new Set(['print', 'send']);
@@ -21,15 +23,22 @@ const replies = new Set(['print', 'send']);
 export class Landmarks {
   /** The way from the start to the present. */
   way: Landmark[] = [];
-  readonly #totals = new Map<string, number>();
+  readonly #totals = new Map<string, { count: number; calls: number; isLog: boolean }>();
 
-  add(call: string, paths: readonly string[] = [], count = 1): void {
+  add(call: string, paths: readonly string[] = [], bytes?: Uint8Array): void {
+    let count = bytes?.length ?? 1;
     const names = paths.map((path) => path.slice(path.lastIndexOf('/') + 1));
     if (countable.has(call)) {
       for (const name of new Set(names)) {
-        const total = (this.#totals.get(`${call} ${name}`) ?? 0) + count;
+        const total = this.#totals.get(`${call} ${name}`) ?? { count: 0, calls: 0, isLog: true };
         this.#totals.set(`${call} ${name}`, total);
-        this.way = [{ call, name, count: total }];
+        total.count += count;
+        total.calls++;
+        // The lines of a log have times and IDs, whose lengths vary.
+        total.isLog &&= bytes?.indexOf(NEWLINE) === count - 1;
+        this.way = total.isLog
+          ? [{ call: 'line', name, count: total.calls }]
+          : [{ call, name, count: total.count }];
       }
       return;
     }
