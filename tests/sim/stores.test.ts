@@ -25,7 +25,11 @@ async function check(traits: string[], faults: FaultFamily[] = [], workload = 'h
   return await sim.check({ seeds: faults.length > 0 ? 10 : 1, jobs: 1 });
 }
 
-for (const traits of [['unframed unsure'], ['late chunked post', 'follower', 'replica']]) {
+for (const traits of [
+  ['unframed unsure'],
+  ['json nil'],
+  ['late chunked post', 'follower', 'replica'],
+]) {
   test(`a correct store passes: ${traits.join(', ')}`, async () => {
     assert.deepEqual((await check(traits, ['network', 'kill', 'power'])).empty, []);
   });
@@ -45,6 +49,12 @@ test('a lost write is shown with the read that misses it', () =>
     check(['unsynced'], ['power']),
     /has lost a write.*a write of.*a read returns.*power loss/s,
   ));
+
+test('a loss is found although only the end of the stream ends the replies', () =>
+  assert.rejects(check(['unsynced unframed nil'], ['power']), /has lost a write/));
+
+test('values in an unknown form are no finding', () =>
+  assert.rejects(check(['html']), /nothing was tested: a read returns "<p>1/));
 
 test("a follower's stale read is found", () =>
   assert.rejects(

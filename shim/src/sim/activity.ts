@@ -4,8 +4,8 @@ import { tally } from './history/tally.ts';
 import type { Machine } from './machine.ts';
 import type { Run } from './run.ts';
 
-/** The start of an error in Redis's protocol or in HTTP. Status 404 can be the result of a read. */
-const ERROR_REPLY = /^(-[A-Z]{3}|HTTP\/1\.\d (?!404)[45])/;
+/** The start of an error in a text protocol, such as Redis's or HTTP. Status 404 can be the result of a read. */
+const ERROR_REPLY = /^(-[A-Z]{3}|ERR|FAIL|BUSY|NOT.?LEADER|HTTP\/1\.\d (?!404)[45])/i;
 
 /** What the nodes of one run have done with each other. */
 export class Activity {

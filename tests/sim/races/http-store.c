@@ -63,7 +63,16 @@ static void Serve(int client, FILE* input) {
     Answer(client, Store(key, value) && !(Is("unsure") && value[5] == '3') ? 200 : 500, "");
   } else {
     const int file = open(key, O_RDONLY);
-    Answer(client, file >= 0 && read(file, value, 6) > 0 ? 200 : 404, value);
+    if (file < 0 || read(file, value, 6) <= 0) {
+      Answer(client, Is("nil") ? 200 : 404, "(nil)");
+    } else {
+      snprintf(line, sizeof line,
+               Is("json")   ? "{\"Value\":%s,\"n\":1}\n"
+               : Is("html") ? "<p>%s"
+                            : "%s",
+               value);
+      Answer(client, 200, line);
+    }
     if (file >= 0) close(file);
   }
 }

@@ -1,5 +1,12 @@
 import type { SimConnection } from '../connection.ts';
-import { foreignReply, nameOf, type Protocol, type Reply, type Target } from './protocol.ts';
+import {
+  foreignReply,
+  nameOf,
+  valueOrNull,
+  type Protocol,
+  type Reply,
+  type Target,
+} from './protocol.ts';
 
 /** The statuses with which a node says that it takes no writes with this method and path. */
 const noWrites = [403, 404, 405, 501];
@@ -65,10 +72,12 @@ async function exchange(
   if (status === 404) return { outcome: 'ok', text, value: null };
   if (!isOk) return { outcome: 'error', text };
   if (body === undefined) return { outcome: 'error', text: `${text}, without a whole value` };
-  return { outcome: 'ok', text, value: valueOf(body) };
+  const mayBeCut =
+    status !== 204 && !headers.has('content-length') && !headers.has('transfer-encoding');
+  return { outcome: 'ok', text, value: valueOf(body), mayBeCut };
 }
 
-/** Resolves to undefined if the body may be incomplete. */
+/** Resolves to undefined if the body is malformed. */
 async function readBody(
   connection: SimConnection,
   headers: ReadonlyMap<string, string>,
@@ -89,19 +98,22 @@ async function readBody(
   const length = headers.get('content-length') ?? '';
   if (/^\d{1,9}$/.test(length)) return await read(Number(length));
   for (let more; (more = await read()) !== '';) body += more;
-  // A kill also ends the stream. Values have six digits.
-  return /^\d{6}$/.test(valueOf(body) ?? '') ? body : undefined;
+  return body;
 }
 
-/** A body is the value as text or in JSON, or a JSON object with the member `value`. */
+/** A body is the value as text or in JSON, or a JSON object with it as `value` or as its only member. */
 function valueOf(body: string): string | null {
   let value: unknown;
   try {
     value = JSON.parse(body);
   } catch {
-    return body.trim() || null;
+    return valueOrNull(body.trim());
   }
-  if (typeof value === 'object' && value !== null && 'value' in value) ({ value } = value);
-  if (value === null || value === '') return null;
-  return typeof value === 'string' ? value : JSON.stringify(value);
+  if (typeof value === 'object' && value !== null) {
+    const member = Object.entries(value).find(
+      ([name], _, all) => all.length === 1 || /^value$/i.test(name),
+    );
+    if (member) [, value] = member;
+  }
+  return valueOrNull(typeof value === 'string' ? value : JSON.stringify(value));
 }

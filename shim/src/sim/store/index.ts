@@ -69,6 +69,18 @@ class StoreTest {
     while (!this.#hasEnough()) await world.within(PAUSE_MS, clients);
     this.#isStopping = true;
     if (run.isPilot && this.#writes.length === 0) this.#giveUp('acknowledged a write');
+    const values = run.isPilot
+      ? this.#history.flatMap(({ f, value }) => (f === 'get' && value) || [])
+      : [];
+    const [first] = values;
+    // Its replies have a form that these clients cannot read, which is no fault of the store.
+    if (first && values.every((value) => /\d{6}/.test(value) && /\D/.test(value))) {
+      run.abort(
+        new SimulationError(
+          `nothing was tested: a read returns ${JSON.stringify(first.slice(0, 60))}, and not only the value; write a module for --workload`,
+        ),
+      );
+    }
     world.faults.heal();
     const violation = findViolation(this.#history);
     if (violation !== undefined) return violation;
@@ -129,7 +141,7 @@ class StoreTest {
   /** Reads the keys from each node that answers, until all have been read. */
   async #readAll(unread: Set<string>): Promise<void> {
     const client = new Client(this.#world, this.#address.protocol);
-    for (let pauseMs = PAUSE_MS; unread.size > 0; pauseMs *= 1.2) {
+    for (let pauseMs = PAUSE_MS; unread.size > 0;) {
       await this.#world.sleep(pauseMs);
       const keys = [...unread];
       for (const node of this.#endpoints()) {
@@ -140,6 +152,8 @@ class StoreTest {
           else if (this.#lastReplies.get(node.host)?.outcome === 'none') break;
         }
       }
+      // Some servers close the connection after each reply.
+      pauseMs = unread.size < keys.length ? 0 : Math.max(PAUSE_MS, 1.2 * pauseMs);
     }
   }
 
@@ -150,9 +164,14 @@ class StoreTest {
       const common = { key, node: target.host, start: this.#world.now(), end: Infinity };
       const write = isWrite && { ...common, f: 'put' as const, value: String(++this.#lastValue) };
       if (write) this.#history.push(write);
+      const { isHealed, scriptedFaults, restarts } = this.#run;
+      const incidents = scriptedFaults.length + restarts.length;
       const reply: Reply = await client.ask(target, write || { key });
       const { outcome, value = null } = reply;
       this.#lastReplies.set(target.host, reply);
+      const isCalm = isHealed && incidents === scriptedFaults.length + restarts.length;
+      // Values have six digits.
+      if (reply.mayBeCut && !isCalm && !/^\d{6}$/.test(value ?? '')) return false;
       if (write && (outcome === 'ok' || outcome === 'read-only'))
         this.#roles.set(target.host, outcome !== 'ok');
       if (outcome === 'ok') {

@@ -26,6 +26,8 @@ export interface Reply {
   readonly text: string;
   /** What a read has found. */
   readonly value?: string | null;
+  /** Whether only the end of the stream has ended the value, as a kill does too. */
+  readonly mayBeCut?: boolean;
   readonly redirect?: Target | undefined;
 }
 
@@ -47,6 +49,11 @@ export interface Protocol {
 /** Formats an endpoint as `HOST:PORT`. */
 export function nameOf({ host, port }: Endpoint): string {
   return `${host}:${port}`;
+}
+
+/** Returns null for the ways in which stores say that a key has no value. */
+export function valueOrNull(text: string): string | null {
+  return /^(\{\})?$|\b(nil|null|none|not.?found|no such key)\b/i.test(text) ? null : text;
 }
 
 /** The reply of a port that speaks another protocol. */

@@ -1,4 +1,4 @@
-import { foreignReply, type Protocol } from './protocol.ts';
+import { foreignReply, valueOrNull, type Protocol } from './protocol.ts';
 
 /** `SET` and `GET` in Redis's protocol. */
 export const redis: Protocol = {
@@ -16,13 +16,13 @@ export const redis: Protocol = {
       const redirect = port ? { host: host || target.host, port: Number(port) } : undefined;
       return { outcome: 'error', text, redirect };
     }
-    let found: string | null = null;
+    let found = '';
     if (/^\$\d{1,9}$/.test(text)) {
       const bytes = await connection.read(Number(text.slice(1)) + 2);
       found = new TextDecoder().decode(bytes.subarray(0, -2));
     } else if (/^[+:]/.test(text)) found = text.slice(1);
     else if (!/^([$*]-1|_)$/.test(text)) return foreignReply(text);
-    if (value === undefined) return { outcome: 'ok', text, value: found === '' ? null : found };
-    return { outcome: /^(OK|1)$/i.test(found ?? '') ? 'ok' : 'error', text };
+    if (value === undefined) return { outcome: 'ok', text, value: valueOrNull(found) };
+    return { outcome: /^(OK|1)$/i.test(found) ? 'ok' : 'error', text };
   },
 };
