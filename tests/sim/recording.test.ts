@@ -129,6 +129,23 @@ test('the API searches a module in several threads, with the same result', longO
   );
 });
 
+test("an error in one thread ends the search in the caller's too", longOnly, async () => {
+  const module = write(
+    'exiting.mjs',
+    `import { isMainThread } from 'node:worker_threads';
+    export default async () => isMainThread || process.exit();`,
+  );
+  const sim = await simulation({ nodes: [], workload: module });
+  let runs = 0;
+  await assert.rejects(
+    sim.search({ jobs: 2, seeds: 1e9, onprogress: () => runs++ }),
+    /process\.exit/,
+  );
+  const before = runs;
+  for (const seed of [1, 2, 3]) await sim.run(seed);
+  assert(runs <= before + 1);
+});
+
 test(
   "the command shrinks a module's failure, and replays and debugs it without the module",
   longOnly,

@@ -37,7 +37,10 @@ export async function searchInThreads(
     return runnerOf(worker);
   };
   const idle = [own];
+  const over = new AbortController();
   const run: Runner = async (request) => {
+    // After an error in another thread, this one would go on with all remaining seeds.
+    over.signal.throwIfAborted();
     const runner = idle.pop() ?? start();
     const result = await runner(request);
     idle.push(runner);
@@ -46,6 +49,7 @@ export async function searchInThreads(
   try {
     return await search(jobs === 1 ? own : run, jobs, options);
   } finally {
+    over.abort();
     for (const worker of workers) void worker.terminate();
   }
 }

@@ -3,6 +3,7 @@ import { SimulationError } from './error.ts';
 import { writeFailureFile } from './failure-file.ts';
 import type { EventCount } from './model.ts';
 import type { SimulationOptions } from './options.ts';
+import { MOST_CALLS } from './recording/calls.ts';
 import { recordedRun, type Call, type RecordedRun, type Recording } from './recording/format.ts';
 import { formatReport } from './report.ts';
 import type { FailedRun, RunResult } from './result.ts';
@@ -170,7 +171,7 @@ class Simulator implements Simulation {
     return result;
   }
 
-  /** Resolves to undefined if the workload does not repeat its runs. */
+  /** Resolves to undefined if the workload does not repeat its runs, or does too much. */
   async #record(failed: FailedRun, ext4: Ext4Verdict | undefined): Promise<Recording | undefined> {
     const ofPilot: Call[] = [];
     this.#pilot = await this.#runPilot({ calls: ofPilot });
@@ -182,6 +183,7 @@ class Simulator implements Simulation {
       if (result.hash !== hash) return undefined;
       runs.push({ fileSystem, hash, calls });
     }
+    if ([pilot, ...runs].some(({ calls }) => calls.length === MOST_CALLS)) return undefined;
     const { workload } = this.#given;
     const builtIn = typeof workload === 'string' && isStoreAddress(workload) ? workload : undefined;
     return { pilot, runs, builtIn, ext4: ext4 && { verdict: ext4.verdict, runs: ext4.runs } };

@@ -6,6 +6,9 @@ import { damagedRecording, decodeArgument, encodeArgument, type Call } from './f
 /** The turns that are counted. A later call, as from `process.nextTick`, is repeated at the end of its step. */
 const MOST_TURNS = 100;
 
+/** A recording with so many calls is given up, before it exhausts the memory. */
+export const MOST_CALLS = 3_000_000;
+
 type Callee = (...args: unknown[]) => unknown;
 
 const isCallee = (value: unknown): value is Callee => typeof value === 'function';
@@ -58,7 +61,7 @@ export function recordCalls(run: Run, actions: Actions, calls: Call[]): Actions 
   const recorded =
     (name: string | number, callee: Callee): Callee =>
     (...args) => {
-      if (run.isOver) return callee(...args);
+      if (run.isOver || calls.length === MOST_CALLS) return callee(...args);
       const call: Call = [moment.callbacks, moment.turns, name, ...args.map(encodeArgument)];
       // No action calls back before it returns, and one that throws has had no effect.
       const result = callee(...args.map((each) => (isCallee(each) ? watched(each) : each)));

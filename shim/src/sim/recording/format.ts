@@ -17,8 +17,8 @@ import { realHost } from '../engine.ts';
 import { SimulationError } from '../error.ts';
 import { isStoreAddress } from '../store/address.ts';
 
-/** The longest string of V8 is a little longer. */
-const MOST_BYTES = 500_000_000;
+/** The longest string of V8 is a little shorter. */
+const MOST_BYTES = 2 ** 29;
 
 /** A call of an action, by name, or of the nth function that actions have returned. */
 export type Call = readonly [
@@ -105,9 +105,14 @@ export function decodeArgument(value: unknown, callback: () => void): unknown {
   return 'bytes' in value ? fromBase64(String(value.bytes)).buffer : value;
 }
 
-/** Returns gzipped JSON in base64. */
-export async function packRecording(recording: Recording): Promise<string> {
-  return toBase64(await gzip(new TextEncoder().encode(JSON.stringify(recording))));
+/** Returns gzipped JSON in base64, or undefined if that is too long for the engine. */
+export async function packRecording(recording: Recording): Promise<string | undefined> {
+  try {
+    return toBase64(await gzip(new TextEncoder().encode(JSON.stringify(recording))));
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
 }
 
 /** @throws SimulationError if the text is damaged */
