@@ -9,7 +9,7 @@ export const runnerOptions =
   dir= disk= domain= durability= env= expose-loopback faults faults= file= file-system= gateway= headful
   http-port= ip= max-instances= mount= name= network= no-persist no-save out= password-file= persist policy= publish=
   requests-per-instance= restart-on= runtime= save= seed= seeds= storage= time-limit= timeout= tmp= token-file=
-  full-report shrink-time=
+  crashes= full-report shrink-time=
   debug debug-node= debug-wait fail-on= json= junit= processors= time-budget= trace watchdog=`
     .split(/\s+/)
     .map((name) => `--${name}`);

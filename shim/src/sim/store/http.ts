@@ -113,7 +113,7 @@ function valueOf(body: string): string | null {
     const member = Object.entries(value).find(
       ([name], _, all) => all.length === 1 || /^value$/i.test(name),
     );
-    if (member) [, value] = member;
+    if (member) value = member[1];
   }
   return valueOrNull(typeof value === 'string' ? value : JSON.stringify(value));
 }
