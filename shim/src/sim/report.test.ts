@@ -4,6 +4,7 @@ import { foldLibraryFrames } from './library-frames.ts';
 import { formatReport } from './report.ts';
 import type { FailedRun, Failure, FaultPlace } from './result.ts';
 import { investigate } from './search.ts';
+import { splitTrap } from './stacks.ts';
 
 const many = <T>(length: number, make: (index: number) => T): T[] =>
   Array.from({ length }, (_, index) => make(index));
@@ -136,4 +137,13 @@ test('a report says when shrinking was cut short, and it can go on from there', 
   const done = await investigate(run, cut.shrunk, Infinity);
   assert.equal(done.shrunk.faults.length, 1);
   assert.doesNotMatch(formatReport(done), /cut short/);
+});
+
+test("frames lose their module's name, whatever it is", () => {
+  for (const module of ['a.wasm', 'redis-server', 'python3.13']) {
+    const frames = ['f', '__main_void'].map(
+      (name) => `    at ${module}.${name} (wasm-function[1])`,
+    );
+    assert.equal(splitTrap(['trap', ...frames].join('\n')).frames, '    at f (wasm-function[1])');
+  }
 });

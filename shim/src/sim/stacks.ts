@@ -111,7 +111,11 @@ export function splitTrap(report: string): { message: string; frames: string; th
 
 /** Leaves out the frames that have started a thread, and the module's name before each function. */
 function ownLines(lines: readonly string[]): string[] {
-  const plain = lines.map((line) => line.replace(/^( {4}at )\S*?\.wasm\./, '$1'));
+  // A module that was not linked as NAME.wasm shows its name before our own functions.
+  const prefix = /^ {4}at \S+\.(?=backtab[:_]|__kernel_|__main_void)/m.exec(lines.join('\n'))?.[0];
+  const plain = lines.map((line) =>
+    line.replace(prefix && line.startsWith(prefix) ? prefix : /^ {4}at \S*?\.wasm\./, '    at '),
+  );
   const end = plain.findIndex((line) => START_FRAME.test(line));
   return end === -1 ? plain : plain.slice(0, end);
 }
