@@ -1,4 +1,4 @@
-/** One member of etcd is killed in its first start. */
+/** etcd creates its log before it stores the members. A single member that is killed in between never leads. */
 import { join } from 'node:path';
 import { toolchain } from '../../../builder/checkout.ts';
 import { afterLastCrash, outputOf } from './native.ts';

@@ -72,14 +72,19 @@ function cutManifest({ directory }: Confirmation): string {
 export const goScenarios: Scenario[] = [
   scenario('bbolt-first-start', FIRST_START, ['power'], /file size too small/),
   scenario('bbolt', ENTRIES, ['kill', 'power', 'disk']),
+  // A log is created before it gets its size.
   scenario('badger-empty-log', FIRST_START, ['kill'], /Create a new file/),
   {
+    // The retry appends its record behind the partial one.
     ...scenario('badger-manifest', ENTRIES, ['disk'], /manifest has checksum mismatch/),
     ...{ setup: [...setup, 'gdb'], native: cutManifest },
   },
-  scenario('buntdb-torn-entry', ENTRIES, ['power'], /unexpected EOF|invalid database/),
+  scenario('buntdb-torn-entry', ENTRIES, ['power'], /unexpected EOF/),
+  // A manifest without CURRENT counts as a damaged database, even if it is the first.
   scenario('goleveldb-first-start', FIRST_START, ['kill'], /entry point either missing/),
+  // CURRENT names a new manifest that is not synced.
   scenario('goleveldb-manifest', ENTRIES, ['power'], /manifest corrupted/),
+  // BootstrapCluster stores the term before the members, and refuses a node that has a term.
   scenario('hashicorp-bootstrap', FIRST_START, ['kill'], /bootstrapped, but has no members/),
   scenario('hashicorp', ENTRIES, ['kill', 'power', 'disk']),
   scenario('wal-torn-entry', ENTRIES, ['power'], /log corrupt/),
