@@ -4,7 +4,7 @@ import type { Model, SimNode } from '../model.ts';
 import { ProgramNode, type Crash } from '../node.ts';
 import type { RunResult, SimEvent } from '../result.ts';
 import type { Simulation } from '../simulation.ts';
-import { Landmarks, type Landmark } from './landmarks.ts';
+import { Landmarks, NEWLINE, type Landmark } from './landmarks.ts';
 
 /** A node's persistent disks at one moment, with the one at `/` first. */
 export type DiskStates = readonly { readonly path: string; tar(): ReadableStream<Uint8Array> }[];
@@ -19,12 +19,10 @@ export interface RecordedCrash {
   readonly life: { readonly before: DiskStates; readonly way: readonly Landmark[] } | undefined;
 }
 
-const NEWLINE = 10;
-
 /** @param use - can read the disks until it has finished */
 export async function replayCrashes(
   sim: Simulation,
-  { seed, faults }: Pick<RunResult, 'seed' | 'faults'>,
+  { seed, faults, fileSystem }: RunResult,
   use: (crashes: readonly RecordedCrash[]) => Promise<void>,
 ): Promise<void> {
   const crashes: RecordedCrash[] = [];
@@ -48,7 +46,14 @@ export async function replayCrashes(
     if (type === 'message' && bytes) landmarks?.add('send');
     if (['stdout', 'stderr'].includes(type) && bytes?.includes(NEWLINE)) landmarks?.add('print');
   };
-  await sim.run(seed, { faults, model, onevent, isQuick: true, onstop: () => use(crashes) });
+  await sim.run(seed, {
+    faults,
+    fileSystem,
+    model,
+    onevent,
+    isQuick: true,
+    onstop: () => use(crashes),
+  });
 }
 
 /** While a node is down, its mounts are copies. */
