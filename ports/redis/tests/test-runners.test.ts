@@ -43,6 +43,7 @@ const files = {
   'b.test.mjs': `import './servers.mjs';
     import assert from 'node:assert/strict';
     import { once } from 'node:events';
+    import { statSync } from 'node:fs';
     import { connect } from 'node:net';
     import { before, describe, test } from 'node:test';
     import { server } from 'backtab/test';
@@ -55,20 +56,25 @@ const files = {
     });
     test('which closes without an error', async () => assert.deepEqual(await closed, [false]));
     // Until its handle reads again, a socket is as one whose packets have not arrived.
-    async function onSlowLoopback() {
+    async function onSlowLoopback(resets) {
       const socket = connect(server().port, server().host).on('error', () => {});
       socket.write('PING\\r\\n');
       await once(socket, 'data');
       socket._handle.readStop();
-      setTimeout(() => socket._handle.readStart(), 500);
+      // The delay begins after the reset, however long that takes.
+      const count = () => statSync(JSON.parse(process.env.BACKTAB_TEST_SOCKETS).servers[0].counter).size;
+      const last = count() + 2 * resets;
+      const poll = () => (count() < last ? setTimeout(poll, 10) : setTimeout(() => socket._handle.readStart(), 300));
+      poll();
       return socket;
     }
     let late;
     test('a fault waits for a slow loopback', async () => {
-      const dropped = await onSlowLoopback();
+      const dropped = await onSlowLoopback(0);
       await server().faults.dropConnections();
-      late = await onSlowLoopback();
-      assert.ok(dropped.closed);
+      const { closed } = dropped;
+      late = await onSlowLoopback(1);
+      assert.ok(closed);
     });
     test('and so does a reset', () => assert.ok(late.closed));
     describe('after a seed', () => {
