@@ -9,14 +9,25 @@ const HANDOVER = Symbol.for('backtab.handover.1');
 /** How long a busy program may take to answer, in milliseconds. */
 const PATIENCE_MS = 2000;
 
+/** How clients reach a server. */
+export type Address = Pick<Server, 'host' | 'port' | 'url' | 'env'>;
+
 /** The two sides of a handover. */
 export interface Handover {
   /** Resolves to whether the server is still an exact copy of its snapshot. */
   isUntouched(): Promise<boolean>;
   /** Frees the published port, and leaves the connections open. */
   stopListening(): Promise<void>;
-  /** Publishes a server that was started with `publish: false`. */
-  listenAt(port: PublishedPort): Promise<void>;
+  /** Publishes a server that was started with `publish: false`, by default on a free port. */
+  listenAt(port?: PublishedPort): Promise<Address>;
+}
+
+/** That of the published port, or else the one in its network. */
+export function addressOf({ supervisor, recipe }: AnyInstance): Address {
+  const { node } = supervisor.running;
+  const { host, port } = supervisor.published ?? { host: node.name, port: node.port };
+  const url = port === 0 ? '' : recipe.url(`${host.includes(':') ? `[${host}]` : host}:${port}`);
+  return { host, port, url, env: recipe.clientEnv?.({ host, port, url }) ?? {} };
 }
 
 /** Returns the member that a server object gets. */
@@ -25,7 +36,7 @@ export function handoverMember(instance: AnyInstance): object {
   const handover: Handover = {
     isUntouched: () => instance.isUntouched(),
     stopListening: () => supervisor.stopListening(PATIENCE_MS),
-    listenAt: (port) => supervisor.listenAt(port),
+    listenAt: (port = { host: '127.0.0.1', port: 0 }) => supervisor.listenAt(port).then(() => addressOf(instance)),
   };
   return { [HANDOVER]: handover };
 }

@@ -3,7 +3,7 @@ import { JsonValue } from '../json.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import { moveClock, readDuration, readTime } from './clock.ts';
 import { rethrowWithCode } from './errors.ts';
-import { handoverMember } from './handover.ts';
+import { addressOf, handoverMember } from './handover.ts';
 import type { AnyInstance } from './instance.ts';
 import { keepAlive, withKeepAlive } from './keep-alive.ts';
 import { observerMember } from './observer.ts';
@@ -29,9 +29,6 @@ export async function launch<Options extends ServerOptions>(
 ): Promise<Server> {
   const instance = await startOrTakeSpare(kind, options);
   const { supervisor, recipe } = instance;
-  const { node } = supervisor.running;
-  const { host, port } = supervisor.published ?? { host: node.name, port: node.port };
-  const url = port === 0 ? '' : recipe.url(`${host.includes(':') ? `[${host}]` : host}:${port}`);
   let turn: Promise<unknown> = Promise.resolve();
   const inTurn: InTurn = (work) => {
     const result = turn.then(() => {
@@ -48,8 +45,8 @@ export async function launch<Options extends ServerOptions>(
     return stopped;
   };
   return {
-    ...{ host, port, url, node },
-    env: recipe.clientEnv?.({ host, port, url }) ?? {},
+    ...addressOf(instance),
+    node: supervisor.running.node,
     exited: supervisor.exited,
     async connect() {
       await inTurn(() => Promise.resolve());

@@ -279,7 +279,8 @@ export class Supervisor {
   async listenAt(address: PublishedPort): Promise<void> {
     this.published = address;
     if (this.#run === undefined) return;
-    await this.inTime('publishing the port', this.#publish(this.#run.node, this.running.node.port));
+    const publishing = this.#publish(this.#run.node, this.running.node.port);
+    this.published = await this.inTime('publishing the port', publishing);
   }
 
   /** Notes that the current run may differ from a new one, although it has had no client. */

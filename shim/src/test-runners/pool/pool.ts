@@ -80,7 +80,10 @@ export class Pool {
       keep: async (name) => await (await seats.get(name))?.keep(),
       call: async (name, method, args) => await (await seats.get(name))?.call(method, args),
       leave() {
-        if (place.evict === evict) place.evict = undefined;
+        if (place.evict !== evict) return;
+        place.evict = undefined;
+        // The next file opens a seat again that has failed.
+        forEach((seat) => seat.endFile()).catch(() => undefined);
       },
     };
   }

@@ -1,8 +1,8 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { handoverOf } from '../../server/handover.ts';
+import { handoverOf, type Address } from '../../server/handover.ts';
 import type { ServerDescription } from '../protocol.ts';
-import type { Server, Snapshot } from '../../server/index.ts';
+import type { Server } from '../../server/index.ts';
 import { Advisor } from './advisor.ts';
 import type { Template } from './template.ts';
 
@@ -19,14 +19,14 @@ export class Seat {
   #hasLatency = false;
   #template: Template;
   /** What the file's tests begin with. */
-  #wanted: Snapshot;
+  #wanted: Template;
   #server: Server;
   /** What the server has last started from. Undefined while a reset has not succeeded. */
-  #origin: Snapshot | undefined;
+  #origin: Template | undefined;
   #turn: Promise<unknown> = Promise.resolve();
 
-  private constructor(template: Template, server: Server, directory: string) {
-    const { host, port, url, env } = server;
+  private constructor(template: Template, server: Server, address: Address, directory: string) {
+    const { host, port, url, env } = address;
     const methods = [...methodsOf(server).keys()];
     // cast: ports/shared/client/lazy.ts sets it.
     const client = Reflect.get(
@@ -38,25 +38,40 @@ export class Seat {
     appendFileSync(this.counter, '');
     this.#advisor = new Advisor(template.plan);
     this.#template = template;
-    this.#wanted = this.#origin = template.snapshot;
+    this.#wanted = this.#origin = template;
     this.#server = server;
   }
 
   /** Starts the first copy. @param directory - The pool's own. */
   static async open(template: Template, directory: string): Promise<Seat> {
-    const server = await template.copy({});
-    if (template.plan.fresh === 'test' && handoverOf(server)) template.refill();
-    return new Seat(template, server, directory);
+    const spare = await template.takeSpare();
+    const server = spare ?? (await template.copy({}));
+    try {
+      const address = spare && (await handoverOf(spare)?.listenAt());
+      const seat = new Seat(template, server, address ?? server, directory);
+      // The first seat may never be reset.
+      if (spare) seat.#startAhead();
+      return seat;
+    } catch (error) {
+      await server.stop();
+      throw error;
+    }
   }
 
   /** Resolves when the server has the template's data. */
   beginFile(template: Template): Promise<void> {
     return this.#inTurn(async () => {
-      [this.#template, this.#wanted] = [template, template.snapshot];
+      this.#template = template;
       this.#advisor.cancel();
+      await this.#want(template);
       await this.#reset();
       await this.#advisor.begin(this.#server);
     });
+  }
+
+  /** Prepares for the next file, which does not begin with this one's seed. */
+  endFile(): Promise<void> {
+    return this.#inTurn(() => this.#want(this.#template));
   }
 
   /** @param test - Its name, for a warning. */
@@ -87,8 +102,10 @@ export class Seat {
   async keep(): Promise<void> {
     if (this.#template.plan.fresh === 'file') return;
     await this.#inTurn(async () => {
-      // A snapshot may restart the server.
-      this.#wanted = await this.#counted(() => this.#server.snapshot());
+      // A snapshot may need a worker, and may restart the server.
+      await this.#giveUpSpare();
+      const snapshot = await this.#counted(() => this.#server.snapshot());
+      await this.#want(this.#template.with(snapshot));
       await this.#advisor.watch?.acceptWrites();
     });
   }
@@ -104,13 +121,38 @@ export class Seat {
 
   /** Frees the port and the server. No call may follow. */
   close(): Promise<void> {
-    return this.#inTurn(() => this.#counted(() => this.#server.stop()));
+    return this.#inTurn(async () => {
+      await this.#counted(() => this.#server.stop());
+      // For the next seat.
+      this.#startAhead();
+      this.#wanted.seats.delete(this);
+    });
+  }
+
+  async #want(template: Template): Promise<void> {
+    if (template !== this.#wanted) await this.#giveUpSpare();
+    this.#wanted = template;
+    this.#startAhead();
+  }
+
+  /** A second worker has to warm up, which takes longer than a restore for each file. */
+  #startAhead(): void {
+    if (this.#template.plan.fresh === 'file' || !handoverOf(this.#server)) return;
+    this.#wanted.seats.add(this);
+    this.#wanted.refill();
+  }
+
+  #giveUpSpare(): Promise<void> {
+    this.#wanted.seats.delete(this);
+    return this.#wanted.trim();
   }
 
   async #reset(): Promise<void> {
     this.#hasLatency = false;
-    if (this.#origin === this.#wanted && (await handoverOf(this.#server)?.isUntouched())) return;
-    await this.#counted(() => this.#replace());
+    const isFresh = this.#origin === this.#wanted && (await handoverOf(this.#server)?.isUntouched());
+    if (!isFresh) await this.#counted(() => this.#replace());
+    // Only now, so that it gets the warm worker of the old server.
+    this.#startAhead();
   }
 
   /** Lets clients know that the connections that `work` closes have not failed. */
@@ -121,26 +163,23 @@ export class Seat {
   }
 
   async #replace(): Promise<void> {
-    const [template, wanted, old] = [this.#template, this.#wanted, this.#server];
-    const handover = handoverOf(old);
+    const [wanted, old] = [this.#wanted, this.#server];
     this.#origin = undefined;
-    if (handover !== undefined && wanted === template.snapshot) {
-      const next = await template.takeSpare();
+    const next = await wanted.takeSpare();
+    if (next !== undefined) {
       this.#server = next;
       try {
         // In this order, a client that connects again after its reset finds the new server.
-        await handover.stopListening();
+        await handoverOf(old)?.stopListening();
         await handoverOf(next)?.listenAt(this.description);
       } finally {
-        // Its warm worker then starts the next spare.
         await old.stop();
-        template.refill();
       }
     } else {
-      await old.restore(wanted).catch(async () => {
+      await old.restore(wanted.snapshot).catch(async () => {
         // A test has made the server exit. Any other cause fails this start too.
         await old.stop();
-        this.#server = await template.copy({ hostPort: this.description.port }, wanted);
+        this.#server = await wanted.copy({ hostPort: this.description.port });
       });
     }
     this.#origin = wanted;

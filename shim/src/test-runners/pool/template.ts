@@ -5,13 +5,15 @@ import type { ServerPlan } from '../configuration.ts';
 /** A package's function `start`. */
 export type Start = (options: object) => Promise<Server>;
 
-/** How many copies wait or start ahead. A start takes longer than a short test, so one would be late. */
-const SPARES = 2;
+/** Each seat has a copy that waits or starts ahead, up to this many. Each costs a thread and its memory. */
+const MAX_SPARES = 2;
 
-/** A migrated server, of which tests get copies. */
+/** A migrated or seeded server, of which tests get copies. */
 export class Template {
   readonly plan: ServerPlan;
   readonly snapshot: Snapshot;
+  /** The seats that take its spares. */
+  readonly seats = new Set<object>();
   readonly #start: Start;
   /** The oldest first. They have no published port. */
   readonly #spares: Promise<Server>[] = [];
@@ -30,24 +32,29 @@ export class Template {
     return new Template(this.plan, start, this.snapshot);
   }
 
+  /** Returns a template with other data. */
+  with(snapshot: Snapshot): Template {
+    return new Template(this.plan, this.#start, snapshot);
+  }
+
   /** Starts a copy. @param publish - The option of `start`. */
-  copy(publish: object | false, from = this.snapshot): Promise<Server> {
+  copy(publish: object | false): Promise<Server> {
     // The snapshot has the data that these supply. Nodes in one network would tell each other of every start.
     const given = Object.entries(this.plan.options).filter(
       ([key]) => !['init', 'files'].includes(key),
     );
     const network = `test-${crypto.randomUUID()}`;
-    return this.#start({ ...Object.fromEntries(given), from, network, publish });
+    return this.#start({ ...Object.fromEntries(given), from: this.snapshot, network, publish });
   }
 
-  /** Resolves to a copy without a published port, which was started ahead if possible. */
-  takeSpare(): Promise<Server> {
-    return this.#spares.shift() ?? this.copy(false);
+  /** Returns a copy that was started ahead, without a published port. */
+  takeSpare(): Promise<Server> | undefined {
+    return this.#spares.shift();
   }
 
   /** Starts the spares that are missing. */
   refill(): void {
-    while (!this.#isRetired && this.#spares.length < SPARES) {
+    while (this.#spares.length < this.#wantedSpares) {
       const spare = this.copy(false);
       // The test that takes it reports a failure.
       spare.catch(() => undefined);
@@ -55,9 +62,19 @@ export class Template {
     }
   }
 
+  /** Stops the spares that no seat needs, which frees their warm workers. */
+  async trim(): Promise<void> {
+    const surplus = this.#spares.splice(this.#wantedSpares);
+    await Promise.allSettled(surplus.map(async (spare) => (await spare).stop()));
+  }
+
   /** Stops the spares, since the migrations have changed. */
   retire(): void {
     this.#isRetired = true;
-    void Promise.allSettled(this.#spares.splice(0).map(async (spare) => (await spare).stop()));
+    void this.trim();
+  }
+
+  get #wantedSpares(): number {
+    return this.#isRetired ? 0 : Math.min(this.seats.size, MAX_SPARES);
   }
 }
