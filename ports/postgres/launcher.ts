@@ -23,7 +23,7 @@ import { load } from './init.ts';
 import { inSession, inUserSession, type Login } from './protocol.ts';
 import type { PostgresOptions } from './server.ts';
 import { ADMIN, HBA_FILE, hbaFileOf, setUp } from './setup.ts';
-import { ClientUrl } from './url.ts';
+import { ClientUrl, lacksTls } from './url.ts';
 
 /** The longest name, in bytes. PostgreSQL would truncate a longer one. */
 const MAX_NAME = 63;
@@ -116,7 +116,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       probe: async (connection) =>
         (await inSession(connection, ADMIN))?.sqlState !== CANNOT_CONNECT_NOW,
       async setUp(running) {
-        await clientUrl.adaptTo(running);
+        await clientUrl.adaptTo(running, () => lacksTls(options, storage, directory));
         if (!isSetUp) await setUp(running, wanted);
         if (!isNew || init === undefined) return;
         const env = environmentOf(login, running.node.ip, port);
