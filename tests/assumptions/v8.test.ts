@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from '@bytecodealliance/jco-transpile/wasm-tools';
+import { serverLimits } from '../../shim/src/nodejs/threads.ts';
 import { assumption } from '../support/assumption.ts';
 import { longOnly } from '../support/settings.ts';
 import { optimization, runInV8, v8Options } from '../support/v8.ts';
@@ -82,6 +83,21 @@ test(assumption('flags make V8 collect less often for new memories', POOL), long
   const [usual, inPool] = [collections(''), collections('new Pool({})')];
   assert.ok(inPool < usual / 2, `${inPool} collections in a pool, and ${usual} without one`);
 });
+
+test(
+  assumption(
+    'a lower heap limit keeps the heap from doubling between collections',
+    'shim/src/nodejs/threads.ts',
+  ),
+  longOnly,
+  () => {
+    const options = JSON.stringify({ eval: true, resourceLimits: serverLimits });
+    const script = `new worker_threads.Worker('gc()', ${options})`;
+    const trace = runInV8(script, undefined, ['--expose-gc', '--trace-gc-verbose']);
+    const factors = Array.from(trace.matchAll(/ factor ([\d.]+)/g), ([, factor]) => Number(factor));
+    assert.ok(factors.length > 0 && Math.max(...factors) < 2, trace);
+  },
+);
 
 test(
   assumption(

@@ -136,7 +136,11 @@ export type ToWorker =
   /** A signal that the program has claimed. */
   | { readonly type: 'signal'; readonly number: number }
   /** Ends the node but not its worker, which answers with `ended` unless the program never yields. */
-  | { readonly type: 'kill' }
+  | {
+      readonly type: 'kill';
+      /** Whether its disks in memory will never be read again. */
+      readonly dropsData?: boolean;
+    }
   /** Ends the program as if it had exited, so its disks are written back. */
   | { readonly type: 'halt'; readonly status: number }
   /** Asks for a `pong`, which shows that the worker's event loop runs. */

@@ -68,7 +68,7 @@ const threadLauncher: Launcher = {
     typeof url !== 'string' || /^(file:|https?:|data:|blob:|[a-z][a-z0-9+.-]+:\/\/)/i.test(url)
       ? parseUrl(url)
       : pathToFileURL(url),
-  launch(node, script, events) {
+  launch(node, script, events, isForServers) {
     const { port1, port2 } = new MessageChannel();
     const url = this.resolveUrl(script ?? new URL('./node-worker.cjs', import.meta.url));
     const scriptCache = WALKS_MESSAGES ? 'none' : codeCache.forWorker(url.href);
@@ -79,7 +79,7 @@ const threadLauncher: Launcher = {
       locks: port2,
       clients: createClientState(),
     };
-    const worker = nodeThread(url, scriptCache, node.name);
+    const worker = nodeThread(url, scriptCache, node.name, isForServers);
     worker.postMessage(data, [port2]);
     const releaseLocks = serveLocks(locks, port1);
     const failed = (error: unknown): void => {

@@ -5,7 +5,13 @@ import { enableFeatures, runtimeProblem } from './engine.ts';
 import { runtimeName } from './runtime-name.ts';
 
 /** Under a long load, V8 would let each worker's young generation grow to over 100 MiB. */
-const resourceLimits = { maxYoungGenerationSizeMb: 24 };
+const nodeLimits = { maxYoungGenerationSizeMb: 24 };
+
+/**
+ * The higher its limit, the further V8 lets a heap grow between collections, by default to four times its
+ * live size. That would keep the memories of a dozen ended servers. A server's data is outside this heap.
+ */
+export const serverLimits = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 768 };
 
 /** By the URL of their script. */
 // oxlint-disable-next-line eslint-js/no-restricted-syntax -- they belong to no node yet
@@ -23,7 +29,11 @@ function profilerOptions(): string[] {
 }
 
 /** Starts a thread for a node, or for the keeper. */
-export function startThread(script: URL, options: WorkerOptions): Worker {
+export function startThread(
+  script: URL,
+  options: WorkerOptions,
+  resourceLimits = nodeLimits,
+): Worker {
   return new Worker(script, {
     ...options,
     // The options and preloads of the user's process are not meant for a node. Deno rejects this one.
@@ -35,9 +45,16 @@ export function startThread(script: URL, options: WorkerOptions): Worker {
 }
 
 /** Returns a thread that waits for its `ThreadData`. */
-export function nodeThread(script: URL, cache: ScriptCache, name = 'backtab node'): Worker {
+export function nodeThread(
+  script: URL,
+  cache: ScriptCache,
+  name = 'backtab node',
+  isForServers = false,
+): Worker {
   enableFeatures();
-  const worker = spares.get(script.href) ?? startThread(script, { name, workerData: cache });
+  const limits = isForServers ? serverLimits : nodeLimits;
+  const worker =
+    spares.get(script.href) ?? startThread(script, { name, workerData: cache }, limits);
   spares.delete(script.href);
   worker.ref();
   return worker;

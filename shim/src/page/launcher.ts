@@ -37,9 +37,15 @@ export interface Launcher {
   resolveUrl(location: URL | string): URL;
   /**
    * @param script - The user's `workerUrl`.
+   * @param isForServers - Whether it is to run a server package's program, perhaps many times.
    * @throws Error with the cause and the remedy.
    */
-  launch(node: NodeDescription, script: URL | string | undefined, events: WorkerEvents): NodeWorker;
+  launch(
+    node: NodeDescription,
+    script: URL | string | undefined,
+    events: WorkerEvents,
+    isForServers?: boolean,
+  ): NodeWorker;
   /** All that `launch` depends on beside the script, as JSON, for deciding whether a worker can be reused. */
   keyOf(node: NodeDescription): unknown;
   /** Compiles a server's program for all its workers, where they can read its file again. Never rejects. */

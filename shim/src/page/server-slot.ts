@@ -180,9 +180,9 @@ export class ServerSlot {
   }
 
   /** Kills the node but not its worker, unless the program keeps that busy for `patienceMs`. */
-  async kill(patienceMs: number): Promise<void> {
+  async kill(patienceMs: number, dropsData = false): Promise<void> {
     const node = this.#node;
-    if (this.#pooled?.isClean === false) this.#pooled.worker.post({ type: 'kill' }, []);
+    if (this.#pooled?.isClean === false) this.#pooled.worker.post({ type: 'kill', dropsData }, []);
     const cancel = platform.host.after(patienceMs, () => node?.kill());
     await node?.exited;
     cancel();

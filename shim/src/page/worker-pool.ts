@@ -42,7 +42,7 @@ export class WorkerPool {
   /**
    * Returns an idle worker that suits a node, or else a new one.
    *
-   * @param purpose - Only a worker that was taken for the same purpose is reused.
+   * @param purpose - The URL of a server's program. Only a worker that was taken for the same purpose is reused.
    */
   take(
     from: Launcher,
@@ -57,7 +57,7 @@ export class WorkerPool {
       found.worker.setIdle?.(false);
       return found;
     }
-    const worker = from.launch(node, script, {
+    const events: WorkerEvents = {
       message(message) {
         if (message.type === 'ended') pooled.isClean = message.outcome.reason !== 'error';
         pooled.events?.message(message);
@@ -71,7 +71,8 @@ export class WorkerPool {
         this.#discard(pooled);
         pooled.events?.pagehide();
       },
-    });
+    };
+    const worker = from.launch(node, script, events, purpose !== '');
     const pooled: PooledWorker = { worker, key, events: undefined, isClean: false };
     return pooled;
   }

@@ -1,7 +1,7 @@
 /** Lets a copy that was started ahead replace a server at its published port, which is faster than a restore. */
 import type { PublishedPort } from '../index.ts';
 import type { AnyInstance } from './instance.ts';
-import type { Server } from './server.ts';
+import type { Server, Snapshot } from './server.ts';
 
 /** A registered symbol, because the tool has its own copy of this module. */
 const HANDOVER = Symbol.for('backtab.handover.1');
@@ -20,6 +20,10 @@ export interface Handover {
   stopListening(): Promise<void>;
   /** Publishes a server that was started with `publish: false`, by default on a free port. */
   listenAt(port?: PublishedPort): Promise<Address>;
+  /** Precedes a restore that takes the place of a handover, so that a test sees only its own output. */
+  clearLogs(): void;
+  /** As `snapshot`, but leaves most of the work to the result. */
+  capture(): Promise<() => Promise<Snapshot>>;
 }
 
 /** That of the published port, or else the one in its network. */
@@ -31,12 +35,15 @@ export function addressOf({ supervisor, recipe }: AnyInstance): Address {
 }
 
 /** Returns the member that a server object gets. */
-export function handoverMember(instance: AnyInstance): object {
+export function handoverMember(instance: AnyInstance, capture: Handover['capture']): object {
   const { supervisor } = instance;
   const handover: Handover = {
     isUntouched: () => instance.isUntouched(),
     stopListening: () => supervisor.stopListening(PATIENCE_MS),
-    listenAt: (port = { host: '127.0.0.1', port: 0 }) => supervisor.listenAt(port).then(() => addressOf(instance)),
+    listenAt: (port = { host: '127.0.0.1', port: 0 }) =>
+      supervisor.listenAt(port).then(() => addressOf(instance)),
+    clearLogs: () => supervisor.output.clear(),
+    capture,
   };
   return { [HANDOVER]: handover };
 }

@@ -100,6 +100,12 @@ export class Instance<Options extends ServerOptions> {
   }
 
   async snapshot(): Promise<SnapshotContents> {
+    const complete = await this.capture();
+    return await complete();
+  }
+
+  /** Fixes the data of a snapshot. The result completes that, which may start another server. */
+  async capture(): Promise<() => Promise<SnapshotContents>> {
     const { supervisor, recipe } = this;
     const heritage = this.#heritage();
     const saving = recipe.save?.(supervisor.running) ?? Promise.resolve({ files: {} });
@@ -110,12 +116,13 @@ export class Instance<Options extends ServerOptions> {
         await this.#startAgain(frozen);
         return frozen;
       });
-      return { ...heritage, disk };
+      return () => Promise.resolve({ ...heritage, disk });
     }
     const freezing = supervisor.freeze(saved === 'recover' ? {} : saved.files);
     const contents = { ...heritage, disk: await supervisor.inTime('the snapshot', freezing) };
     // Each copy can recover by itself, if this one cannot start without the server's mounts.
-    return saved === 'recover' ? await this.#recovered(contents).catch(() => contents) : contents;
+    return async () =>
+      saved === 'recover' ? await this.#recovered(contents).catch(() => contents) : contents;
   }
 
   /** Resolves to whether the server is still an exact copy of the snapshot that it has last started from. */
@@ -138,7 +145,7 @@ export class Instance<Options extends ServerOptions> {
     if (this.#origin === snapshot.disk && (await this.isUntouched())) return;
     const options = { ...this.#options, env: { ...this.#options.env, ...origin.env } };
     await supervisor.restart(async () => {
-      await supervisor.crash(RESTORE_PATIENCE_MS);
+      await supervisor.discard(RESTORE_PATIENCE_MS);
       supervisor.clockOffsetMs = 0;
       if (disk !== undefined)
         await frozenDisks.toNamed(snapshot.disk, { disk, network }, 'replace');

@@ -10,7 +10,7 @@ import { observerMember } from './observer.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
 import type { Kind } from './recipe.ts';
-import type { Server, ServerClock, ServerFaults } from './server.ts';
+import type { Server, ServerClock, ServerFaults, Snapshot } from './server.ts';
 import { snapshotOf } from './snapshot.ts';
 import { startOrTakeSpare } from './spare.ts';
 import { SHARING } from './takeover.ts';
@@ -44,6 +44,10 @@ export async function launch<Options extends ServerOptions>(
     turn = keepAlive(stopped).catch(() => undefined);
     return stopped;
   };
+  const capture = async (): Promise<() => Promise<Snapshot>> => {
+    const complete = await inTurn(() => instance.capture());
+    return () => keepAlive(complete()).then(snapshotOf);
+  };
   return {
     ...addressOf(instance),
     node: supervisor.running.node,
@@ -72,7 +76,7 @@ export async function launch<Options extends ServerOptions>(
     },
     kill: (signal) => supervisor.kill(signal),
     stop,
-    ...(recipe.isSlowToWarm && recipe.isPassive && handoverMember(instance)),
+    ...(recipe.isSlowToWarm && recipe.isPassive && handoverMember(instance, capture)),
     ...observerMember(instance),
     ...{ [SHARING]: true },
     // Safari has no such symbol.

@@ -42,6 +42,10 @@ export class Output {
     queueMicrotask(() => this.#log?.(text));
   }
 
+  clear(): void {
+    this.#text = '';
+  }
+
   get text(): string {
     return this.#text.slice(-KEPT);
   }

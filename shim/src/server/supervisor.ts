@@ -174,9 +174,15 @@ export class Supervisor {
     }
   }
 
-  /** Kills the run, and keeps its worker unless the program is too busy. By default it has `timeoutMs`. */
-  async crash(patienceMs = this.#timeoutMs): Promise<void> {
-    await this.slot.kill(patienceMs);
+  /** Kills the run, and keeps its worker unless the program is busy for `timeoutMs`. */
+  async crash(): Promise<void> {
+    await this.slot.kill(this.#timeoutMs);
+    await this.#run?.exited;
+  }
+
+  /** As {@link crash}, and drops the disks in memory. */
+  async discard(patienceMs: number): Promise<void> {
+    await this.slot.kill(patienceMs, true);
     await this.#run?.exited;
   }
 
@@ -236,7 +242,7 @@ export class Supervisor {
       !this.isOver && !this.#run?.ended.aborted && new Storage(this.#options).hasStoredFiles;
     this.#lifecycle.close();
     try {
-      await (saves ? this.shutDown() : this.crash(STOP_PATIENCE_MS));
+      await (saves ? this.shutDown() : this.discard(STOP_PATIENCE_MS));
     } finally {
       this.kill();
       await this.exited;

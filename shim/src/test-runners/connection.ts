@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { threadId } from 'node:worker_threads';
+import { runtimeName } from '../nodejs/runtime-name.ts';
 import { codeOf } from '../thrown.ts';
 import type { Configuration } from './configuration.ts';
 import { endingsOf } from './endings.ts';
@@ -19,6 +20,14 @@ import {
   type Request,
 } from './protocol.ts';
 
+/** They keep the pool's garbage small, also if `NODE_OPTIONS` gives the runner a large heap. */
+function poolFlags(): string[] {
+  if (runtimeName !== 'node') return [];
+  // Node.js does not document it, and refuses a flag that V8 no longer has.
+  const growth = Number.parseInt(process.versions.v8) > 14 ? [] : ['--heap-growing-percent=50'];
+  return ['--expose-gc', '--max-semi-space-size=4', ...growth];
+}
+
 /** Names this thread among all that run test files. */
 export const workerId = (): string => `${process.pid}/${threadId}`;
 
@@ -34,12 +43,15 @@ function startPool(configuration: string): Promise<void> {
   // With jsdom, Vite would turn a literal path into the URL of an asset.
   const path = './test-pool.mjs';
   const script = fileURLToPath(new URL(path, import.meta.url));
+  const args = [...poolFlags(), script, addressOf(configuration), String(owner)];
   // It outlives the file that starts it, whose runner waits for all that hold that file's output.
-  const pool = spawn(process.execPath, [script, addressOf(configuration), String(owner)], {
+  const pool = spawn(process.execPath, args, {
     ...{ cwd: root, detached: true, windowsHide: true },
     stdio: ['ignore', 'ignore', 'pipe'],
     // A command that migrates is no file of this run.
     env: {
+      // Once glibc has freed a large block, it would keep twice as much free memory for each thread.
+      MALLOC_TRIM_THRESHOLD_: String(2 << 20),
       ...process.env,
       ...replacedIn(process.env),
       NODE_TEST_CONTEXT: undefined,

@@ -157,6 +157,11 @@ export class Mounts {
     for (const disk of this.disks) disk.abandon();
   }
 
+  /** Frees the disks in memory, without the commit that an fsync has deferred. A kill must follow. */
+  destroyInMemory(): void {
+    for (const mount of this.all) if ('memory' in mount) void mount.disk.destroy();
+  }
+
   async #closeVolumes(): Promise<void> {
     await Promise.all(this.all.map(async (mount) => 'volume' in mount && mount.volume.close()));
   }

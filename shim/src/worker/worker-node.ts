@@ -168,6 +168,7 @@ export class WorkerNode {
         this.#outside.signal(message.number);
         break;
       case 'kill':
+        if (message.dropsData === true) this.#mounts?.destroyInMemory();
         this.#node.kill();
         break;
       case 'halt':

@@ -66,43 +66,68 @@ export async function freeze(store: Store): Promise<FrozenDisk> {
   const all = await Promise.all(
     tables.map((table) => store.read(table, table === 'meta' ? formatRange : undefined)),
   );
-  const records = all.flatMap((each, table) => each.map((record) => ({ ...record, table })));
-  const pieceCount = records.reduce((sum, { value }) => sum + Math.ceil(value.length / STRIDE), 0);
-  const piecesStart = HEADER_SIZE + records.length * RECORD_SIZE;
-  const index = new Uint8Array(piecesStart + pieceCount * PIECE_SIZE);
-  const view = new DataView(index.buffer);
-  view.setUint32(0, records.length, true);
-  view.setUint32(4, pieceCount, true);
-  const pages = new Pages(index.length);
-  let piece = 0;
-  for (const [number, { table, key, value }] of records.entries()) {
-    const row = HEADER_SIZE + number * RECORD_SIZE;
-    const [first, second] = numbersOf(key);
-    view.setFloat64(row, first, true);
-    view.setFloat64(row + 8, second, true);
-    view.setUint32(row + 16, table, true);
-    view.setUint32(row + 20, piece, true);
+  const freezer = new Freezer('own');
+  for (const [number, table] of tables.entries())
+    for (const { key, value } of all[number] ?? []) freezer.add(table, key, value);
+  return await freezer.finish();
+}
+
+/** Makes a frozen disk of records, which it gets in the order of their tables and keys. */
+export class Freezer {
+  readonly #records: { table: Table; key: Key; firstPiece: number }[] = [];
+  readonly #pieces: { offset: number; length: number; tail: number }[] = [];
+  readonly #pages: Pages;
+
+  /** @param values - A borrowed one is valid only during {@link add}. */
+  constructor(values: 'own' | 'borrowed') {
+    this.#pages = new Pages(values === 'borrowed');
+  }
+
+  add(table: Table, key: Key, value: Uint8Array): void {
+    this.#records.push({ table, key, firstPiece: this.#pieces.length });
     for (let start = 0; start < value.length; start += STRIDE) {
-      const at = piecesStart + piece++ * PIECE_SIZE;
-      const end = Math.min(start + STRIDE, value.length);
-      const tail = Math.max(start, end - TAIL_SIZE);
-      view.setFloat64(at, pages.add(value.subarray(start, tail)), true);
-      view.setUint32(at + 8, end - start, true);
-      index.set(value.subarray(tail, end), at + 12);
+      const piece = value.subarray(start, start + STRIDE);
+      const size = pageSizeOf(piece.length);
+      const offset = this.#pages.add(piece.subarray(0, size));
+      const tail = piece.subarray(size).reduceRight((word, byte) => (word << 8) | byte, 0);
+      this.#pieces.push({ offset, length: piece.length, tail });
     }
   }
-  return await share(pages.end, [index, ...pages.stored]);
+
+  finish(): Promise<FrozenDisk> {
+    const piecesStart = HEADER_SIZE + this.#records.length * RECORD_SIZE;
+    const index = new Uint8Array(piecesStart + this.#pieces.length * PIECE_SIZE);
+    const view = new DataView(index.buffer);
+    view.setUint32(0, this.#records.length, true);
+    view.setUint32(4, this.#pieces.length, true);
+    for (const [number, { table, key, firstPiece }] of this.#records.entries()) {
+      const at = HEADER_SIZE + number * RECORD_SIZE;
+      const [first, second] = numbersOf(key);
+      view.setFloat64(at, first, true);
+      view.setFloat64(at + 8, second, true);
+      view.setUint32(at + 16, tables.indexOf(table), true);
+      view.setUint32(at + 20, firstPiece, true);
+    }
+    for (const [number, { offset, length, tail }] of this.#pieces.entries()) {
+      const at = piecesStart + number * PIECE_SIZE;
+      view.setFloat64(at, offset === ZEROS ? ZEROS : index.length + offset, true);
+      view.setUint32(at + 8, length, true);
+      view.setInt32(at + 12, tail, true);
+    }
+    return share(index.length + this.#pages.end, [index, ...this.#pages.stored]);
+  }
 }
 
 /** The pages of a frozen disk, each stored once. */
 class Pages {
   readonly stored: Uint8Array[] = [];
   /** The offset after the last page. */
-  end: number;
+  end = 0;
+  readonly #copies: boolean;
   readonly #byHash = new Map<number, { readonly page: Uint8Array; readonly offset: number }>();
 
-  constructor(start: number) {
-    this.end = start;
+  constructor(copies: boolean) {
+    this.#copies = copies;
   }
 
   /** Returns the page's offset. */
@@ -112,8 +137,9 @@ class Pages {
     const known = this.#byHash.get(hash);
     if (known !== undefined && areEqual(known.page, page)) return known.offset;
     const offset = this.end;
-    this.#byHash.set(hash, { page, offset });
-    this.stored.push(page);
+    const kept = this.#copies ? page.slice() : page;
+    this.#byHash.set(hash, { page: kept, offset });
+    this.stored.push(kept);
     this.end += page.length;
     return offset;
   }

@@ -1,6 +1,7 @@
 import type { Host } from '../../host/host.ts';
 import { openDisk, type Disk, type Store } from '../index.ts';
-import { freeze, type FrozenDisk } from './format.ts';
+import type { FrozenDisk } from './format.ts';
+import { CopyOnWriteStore } from './store.ts';
 
 /**
  * Mounts the disk of a closed store, lets `change` use it, and freezes it with an empty journal. Otherwise
@@ -19,5 +20,5 @@ export async function freezeSettled(
     await disk.close();
   }
   await store.open();
-  return await freeze(store).finally(() => store.close());
+  return await CopyOnWriteStore.freeze(store).finally(() => store.close());
 }

@@ -50,7 +50,8 @@ for (const seed of seeds(10)) {
           assert.deepEqual(borrowed, model.borrow?.(...part));
       }
       assert.deepEqual(await contentsOf(sibling), before);
-      frozen = await freeze(copy);
+      frozen = await CopyOnWriteStore.freeze(copy);
+      assert.deepEqual(frozen, await freeze(model));
     }
   });
 }

@@ -3,6 +3,7 @@ import { copyForMedium, MemoryMedium } from '../store/memory.ts';
 import { compareKeys } from '../store/record-table.ts';
 import {
   CommitError,
+  tables,
   type Key,
   type KeyRange,
   type Store,
@@ -10,7 +11,7 @@ import {
   type StoreRecord,
   type Table,
 } from '../store/store.ts';
-import { FrozenRecords, type FrozenDisk } from './format.ts';
+import { formatRange, freeze, Freezer, FrozenRecords, type FrozenDisk } from './format.ts';
 
 /**
  * A store in memory that starts with the records of a frozen disk. It holds only what was changed, so any
@@ -48,21 +49,28 @@ export class CopyOnWriteStore implements Store {
   }
 
   keys(table: Table, range: KeyRange): Promise<Key[]> {
-    return this.#reading((base) =>
-      this.#visible(base, table, range)
-        .map((record) => base.key(record))
-        .concat(this.#changes.keys(table, range))
-        .sort(compareKeys),
-    );
+    return this.#reading((base) => this.#keys(base, table, range));
+  }
+
+  /**
+   * As `freeze`, but it reads such a store one record at a time. Most of a database's files are zeros and
+   * duplicates, and malloc would keep the memory for all of them.
+   */
+  static freeze(store: Store): Promise<FrozenDisk> {
+    if (!(store instanceof CopyOnWriteStore) || !ArrayBuffer.isView(store.#disk))
+      return freeze(store);
+    return store.#reading((base) => {
+      const freezer = new Freezer('borrowed');
+      for (const table of tables) {
+        for (const key of store.#keys(base, table, table === 'meta' ? formatRange : undefined))
+          freezer.add(table, key, store.#borrow(base, table, key, 0, Infinity) ?? noValue);
+      }
+      return freezer.finish();
+    });
   }
 
   borrow(table: Table, key: Key, from: number, to: number): Uint8Array | null | undefined {
-    const base = this.#base;
-    if (base === undefined) return undefined;
-    const changed = this.#changes.borrow(table, key, from, to);
-    if (changed !== null) return changed;
-    const [record] = this.#visible(base, table, { from: key, to: key });
-    return record === undefined ? null : base.borrow(record, from, to);
+    return this.#base && this.#borrow(this.#base, table, key, from, to);
   }
 
   commit(operations: readonly StoreOperation[]): Promise<void> {
@@ -91,6 +99,26 @@ export class CopyOnWriteStore implements Store {
     this.#reads.add(result);
     result.then(forget, forget);
     return result;
+  }
+
+  #keys(base: FrozenRecords, table: Table, range: KeyRange | undefined): Key[] {
+    return this.#visible(base, table, range)
+      .map((record) => base.key(record))
+      .concat(this.#changes.keys(table, range))
+      .sort(compareKeys);
+  }
+
+  #borrow(
+    base: FrozenRecords,
+    table: Table,
+    key: Key,
+    from: number,
+    to: number,
+  ): Uint8Array | null | undefined {
+    const changed = this.#changes.borrow(table, key, from, to);
+    if (changed !== null) return changed;
+    const [record] = this.#visible(base, table, { from: key, to: key });
+    return record === undefined ? null : base.borrow(record, from, to);
   }
 
   #visible(base: FrozenRecords, table: Table, range: KeyRange | undefined): number[] {

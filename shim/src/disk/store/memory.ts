@@ -42,7 +42,7 @@ export class MemoryMedium {
   }
 
   /** The keys of the range, in order. */
-  keys(table: Table, range: KeyRange): Key[] {
+  keys(table: Table, range: KeyRange | undefined): Key[] {
     return this.#table(table)
       .ordered(range)
       .map(({ key }) => key);

@@ -92,12 +92,14 @@ export class Disk extends FileData {
   readonly root: DirectoryInode;
   readonly simulation: SimulationHooks | undefined;
   #isAbandoned = false;
+  readonly #cache: FileDataParts['cache'];
   readonly #inodes: InodeTable;
   readonly #directories: Directories;
 
   /** @internal Use `openDisk`. */
   constructor(parts: FileDataParts, directories: Directories, root: DirectoryInode) {
     super(parts, directories);
+    this.#cache = parts.cache;
     this.#inodes = parts.inodes;
     this.#directories = directories;
     this.root = root;
@@ -422,6 +424,12 @@ export class Disk extends FileData {
   abandon(): void {
     this.#isAbandoned = true;
     void (this.committer.owesSync ? this.close().catch(() => undefined) : this.discard());
+  }
+
+  /** Like {@link discard}, and then frees the cache. Nothing may use the disk any more. */
+  async destroy(): Promise<void> {
+    await this.discard();
+    this.#cache.free();
   }
 
   async #close(): Promise<void> {

@@ -8,7 +8,11 @@ export class NotLoaded extends Error {
   readonly load: () => Promise<void>;
 
   constructor(load: () => Promise<void>) {
+    // Capturing a program's deep stack takes longer than most loads.
+    const { stackTraceLimit } = Error;
+    Reflect.set(Error, 'stackTraceLimit', 0);
     super('a part of the tree is not in memory: run the operation in whenLoaded()');
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
     this.load = load;
   }
 }

@@ -131,6 +131,12 @@ export class PageCache {
     else free(reusable);
   }
 
+  /** Frees the blocks of a closed disk, without waiting for the garbage collector. */
+  free(): void {
+    for (const page of this.#pages) this.remove(page);
+    this.#spare.splice(0).forEach(free);
+  }
+
   /** A buffer for a block, which has zeros outside `[from, to)`. */
   #allocateBlock(from: number, to: number): Uint8Array<ArrayBuffer> {
     const spare = this.#spare.pop();

@@ -1,5 +1,6 @@
 /** Applies the migrations to new servers, once for as long as their files do not change. */
 import { join } from 'node:path';
+import { handoverOf } from '../../server/handover.ts';
 import { messageOf } from '../../thrown.ts';
 import type { Configuration, ServerPlan } from '../configuration.ts';
 import { importServer } from '../../stack/packages.ts';
@@ -72,9 +73,13 @@ async function migrate(
   try {
     const started = await Promise.all(starting);
     await migrateAll(started, root, directory);
-    return await templatesOf(started);
-  } finally {
+    const templates = await templatesOf(started);
+    // The rest then runs on their warm workers.
+    await Promise.allSettled(started.map(({ server }) => server.stop()));
+    return await templates();
+  } catch (error) {
     void Promise.allSettled(starting.map(async (each) => (await each).server.stop()));
+    throw error;
   }
 }
 
@@ -94,14 +99,19 @@ export async function migrateAll(
   for (const each of all) await named(each.plan, runMigrate(each, all, root, directory));
 }
 
+/** Makes the templates at its first call, which a command without leases never pays for. */
+export type LazyTemplates = () => Promise<Template[]>;
+
 /** Captures the servers' present data. They keep running. */
-export function templatesOf(all: readonly Original[]): Promise<Template[]> {
-  return Promise.all(
-    all.map(
-      async ({ plan, start, server }) =>
-        new Template(plan, start, await named(plan, server.snapshot())),
-    ),
-  );
+export async function templatesOf(all: readonly Original[]): Promise<LazyTemplates> {
+  const makers = await Promise.all(all.map((each) => named(each.plan, capture(each))));
+  let templates: Promise<Template[]> | undefined;
+  return () => (templates ??= Promise.all(makers.map((make) => make())));
+}
+
+async function capture({ plan, start, server }: Original): Promise<() => Promise<Template>> {
+  const taken = await (handoverOf(server)?.capture() ?? server.snapshot());
+  return async () => new Template(plan, start, typeof taken === 'function' ? await taken() : taken);
 }
 
 /** Says which server an error is about. */

@@ -3,7 +3,7 @@ import { readSettings } from '../variables/settings.ts';
 import type { Configuration } from '../configuration.ts';
 import type { Lease } from '../protocol.ts';
 import { variablesFor } from './environment.ts';
-import { Migrations } from './migrations.ts';
+import { Migrations, type LazyTemplates } from './migrations.ts';
 import { Seat } from './seat.ts';
 import type { Template } from './template.ts';
 
@@ -47,11 +47,11 @@ export class Pool {
    * @param directory - For temporary files.
    * @param templates - Those of a caller that has applied the migrations itself.
    */
-  constructor(configuration: Configuration, directory: string, templates?: Promise<Template[]>) {
+  constructor(configuration: Configuration, directory: string, templates?: Promise<LazyTemplates>) {
     this.#configuration = configuration;
     this.#directory = directory;
     this.#migrations = templates
-      ? { current: () => templates }
+      ? { current: () => templates.then((make) => make()) }
       : new Migrations(configuration, directory);
   }
 

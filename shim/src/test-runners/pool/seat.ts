@@ -106,6 +106,8 @@ export class Seat {
       await this.#giveUpSpare();
       const snapshot = await this.#counted(() => this.#server.snapshot());
       await this.#want(this.#template.with(snapshot));
+      // V8 does not count shared memory, so it would keep the snapshots of dozens of earlier seeds.
+      globalThis.gc?.();
       await this.#advisor.watch?.acceptWrites();
     });
   }
@@ -149,7 +151,8 @@ export class Seat {
 
   async #reset(): Promise<void> {
     this.#hasLatency = false;
-    const isFresh = this.#origin === this.#wanted && (await handoverOf(this.#server)?.isUntouched());
+    const isFresh =
+      this.#origin === this.#wanted && (await handoverOf(this.#server)?.isUntouched());
     if (!isFresh) await this.#counted(() => this.#replace());
     // Only now, so that it gets the warm worker of the old server.
     this.#startAhead();
@@ -176,6 +179,7 @@ export class Seat {
         await old.stop();
       }
     } else {
+      handoverOf(old)?.clearLogs();
       await old.restore(wanted.snapshot).catch(async () => {
         // A test has made the server exit. Any other cause fails this start too.
         await old.stop();

@@ -1,6 +1,7 @@
 /** What a server's package asks of its node's worker, beyond running the program. */
-import { freeze, type FrozenDisk } from '../../disk/frozen/format.ts';
+import type { FrozenDisk } from '../../disk/frozen/format.ts';
 import { freezeSettled } from '../../disk/frozen/settle.ts';
+import { CopyOnWriteStore } from '../../disk/frozen/store.ts';
 import type { Disk, Store } from '../../disk/index.ts';
 import type { Host } from '../../host/host.ts';
 import type { Stack } from '../../net/stack.ts';
@@ -138,5 +139,5 @@ async function freezeRoot(
     await root.disk.flush();
   }
   if (root.memory === undefined) return undefined;
-  return await (hasEnded ? freezeSettled(host, root.memory) : freeze(root.memory));
+  return await (hasEnded ? freezeSettled(host, root.memory) : CopyOnWriteStore.freeze(root.memory));
 }

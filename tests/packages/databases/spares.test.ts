@@ -1,0 +1,111 @@
+/** The copies of PostgreSQL that the pool starts ahead, and the workers that they run on. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { after, before, test } from 'node:test';
+import type * as Postgres from '../../../ports/postgres/server.ts';
+import { ServerProject } from '../../../release/servers/packed.ts';
+import { templatesOf } from '../../../shim/src/test-runners/pool/migrations.ts';
+import { Seat } from '../../../shim/src/test-runners/pool/seat.ts';
+import { Template } from '../../../shim/src/test-runners/pool/template.ts';
+import type { Snapshot } from '../../../shim/src/server/index.ts';
+import { clientOf } from '../../../shim/src/test-runners/client.ts';
+
+const project = new ServerProject();
+const plan = { name: 'postgres-18', options: {}, inputs: [], fresh: 'test' } as const;
+const copies: Promise<Postgres.PostgresServer>[] = [];
+const workerErrors: unknown[] = [];
+let postgres: typeof Postgres;
+let snapshot: Snapshot;
+
+function start(options: object): Promise<Postgres.PostgresServer> {
+  const copy = postgres.start(options);
+  copies.push(copy);
+  return copy;
+}
+
+/** Inserts a row through the published port, and checks its number. */
+async function assertNextId({ description }: Seat, id: number): Promise<void> {
+  const client = clientOf(description, new Promise(() => undefined), () => 0);
+  const result = await client['query']?.(
+    'INSERT INTO notes SELECT count(*) + 1 FROM notes RETURNING id',
+  );
+  assert.partialDeepStrictEqual(result, { rows: [{ id }] });
+}
+
+before(async () => {
+  process.on('worker', (worker) => worker.on('error', (error) => workerErrors.push(error)));
+  postgres = await project.load(plan.name);
+  await using server = await postgres.start({ init: 'CREATE TABLE notes (id int)' });
+  const templates = await templatesOf([{ plan, start, server }]);
+  // It comes after the capture, so no copy may see it.
+  await server.query('DROP TABLE notes');
+  snapshot = (await templates())[0]?.snapshot ?? assert.fail();
+});
+
+after(async () => {
+  for (const copy of copies) await (await copy).stop();
+  project[Symbol.dispose]();
+  // The pool would replace such a worker, and only be slower.
+  assert.deepEqual(workerErrors, []);
+});
+
+test('each test gets a spare, also after seeds, which the next file does not see', async () => {
+  const template = new Template(plan, start, snapshot);
+  const seat = await Seat.open(template, project.directory);
+  await seat.beginFile(template);
+  await seat.beginTest();
+  await assertNextId(seat, 1);
+  for (const seeds of [0, 1, 2]) {
+    for (let round = 0; round < 2; round++) {
+      const [count, spare] = [copies.length, await copies.at(-1)];
+      await spare?.query('CREATE TABLE mark ()');
+      await seat.beginTest();
+      await seat.call('query', ['TABLE mark']);
+      await assertNextId(seat, seeds + 1);
+      assert.equal(copies.length, count + 1);
+    }
+    await seat.beginSeed();
+    await assertNextId(seat, seeds + 1);
+    await seat.keep();
+  }
+  await seat.endFile();
+  await seat.beginFile(template);
+  await assertNextId(seat, 1);
+});
+
+test('a seat that follows a closed one takes its spare', async () => {
+  const template = new Template(plan, start, snapshot);
+  const count = copies.length;
+  const first = await Seat.open(template, project.directory);
+  await assertNextId(first, 1);
+  assert.equal(copies.length, count + 1);
+  await first.close();
+  await (await copies.at(-1))?.query('CREATE TABLE mark ()');
+  const second = await Seat.open(template, project.directory);
+  await second.call('query', ['TABLE mark']);
+  await assertNextId(second, 1);
+  const { port, url, env } = second.description;
+  assert.deepEqual([new URL(url).host, env['DATABASE_URL']], [`127.0.0.1:${port}`, url]);
+});
+
+test("with fresh: 'file', one server is restored, without the last file's log", async () => {
+  const template = new Template({ ...plan, fresh: 'file' }, start, snapshot);
+  const count = copies.length;
+  const seat = await Seat.open(template, project.directory);
+  for (let file = 0; file < 2; file++) {
+    await seat.beginFile(template);
+    await assertNextId(seat, 1);
+    assert.equal(String(await seat.call('logs', [])).match(/ready to accept/g)?.length, 1);
+  }
+  assert.equal(copies.length, count + 1);
+});
+
+test("a copy's URL disables TLS only if its data directory has none", async () => {
+  const request = 'req -x509 -newkey ed25519 -nodes -subj /CN=test -keyout -'.split(' ');
+  const pem = execFileSync('openssl', request, { encoding: 'utf8', stdio: 'pipe' });
+  const files = { '/data/server.crt': pem, '/data/server.key': pem };
+  const plain = await start({ from: snapshot, scheme: 'postgresql', files });
+  assert.match(plain.url, /sslmode=disable/);
+  await plain.query('ALTER SYSTEM SET ssl = on');
+  assert.doesNotMatch((await start({ from: await plain.snapshot() })).url, /sslmode/);
+});
