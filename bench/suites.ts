@@ -5,6 +5,7 @@
  * what it needs. With `LONG=1` they measure more, and their results are not kept for the page.
  */
 export const pageSuites: Readonly<Record<string, string>> = {
+  'test-suites': 'test-suites/main.ts',
   databases: 'databases/main.ts',
   mariadb: 'mariadb/main.ts',
   servers: 'servers/main.ts',

@@ -1,39 +1,27 @@
-/**
- * The suite `databases`: what a test pays for PostgreSQL, beside PGlite.
- * BACKTAB_SERVERS=postgres-17 chooses another package.
- */
+/** The suite `databases`: what a test pays for PostgreSQL, beside PGlite. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ServerProject } from '../../release/servers/packed.ts';
-import { root } from '../../tests/support/tool.ts';
 import { isLong, numberSetting } from '../../tests/support/settings.ts';
-import { installTools, ports } from '../../builder/gallery.ts';
-import { installPeers } from '../support/build.ts';
 import { median, output, save, table } from '../support/report.ts';
 import { report } from '../support/rows.ts';
+import { costOf } from '../test-suites/cost.ts';
+import { installIn, PACKAGE } from '../test-suites/project.ts';
+import { pgliteSuite, vitestSuite } from '../test-suites/vitest.ts';
 import type { Figures } from './process.ts';
-import { measureSuite } from './suite.ts';
 
 const rounds = numberSetting('BACKTAB_ROUNDS', isLong() ? 3 : 2);
 
-const name = process.env['BACKTAB_SERVERS']?.match(/postgres\S*/)?.[0] ?? 'postgres-18';
-await installTools([ports.recipes.get(name)]);
-installPeers('databases');
-execFileSync('sdk/setup.sh', ['postgres'], { cwd: root, stdio: 'inherit' });
 const runs = { backtab: [] as Figures[], pglite: [] as Figures[] };
 {
   using project = new ServerProject();
-  const entries = { backtab: join(await project.install(name), 'node.js'), pglite: '' };
-  const suite = await measureSuite(project, name);
-  for (const [baseline, value] of [
-    ['PGlite', suite.pglite],
-    ['Linux, PostgreSQL 15', suite.linux],
-  ] as const) {
-    report({
-      ...{ table: 'databases-in-tests', what: 'A Vitest suite of 300 tests', where: 'Node.js' },
-      ...{ unit: 's', value: suite.backtab, baseline: { name: baseline, value } },
-    });
-  }
+  const entries = { backtab: join(await installIn(project), 'node.js'), pglite: '' };
+  report({
+    ...{ table: 'databases-in-tests', what: 'A Vitest suite of 300 tests', where: 'Node.js' },
+    unit: 's',
+    value: (await costOf(project, vitestSuite())).seconds,
+    baseline: { name: 'PGlite', value: (await costOf(project, pgliteSuite)).seconds },
+  });
   for (let round = 0; round < rounds; round++) {
     for (const engine of ['backtab', 'pglite'] as const) {
       const args = [
@@ -79,6 +67,6 @@ if (isLong()) {
       Number.isNaN(value) ? '' : value.toFixed(0),
     ),
   ]);
-  console.log(table([['Measurement', name, 'PGlite'], ...all]));
+  console.log(table([['Measurement', PACKAGE, 'PGlite'], ...all]));
 }
 save('databases', runs);

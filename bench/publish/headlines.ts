@@ -1,6 +1,6 @@
 /** The README's table. Each line spans all results of its work, so it cannot be the kindest one. */
 import { formatRatio } from '../support/format.ts';
-import type { Row } from '../support/rows.ts';
+import type { Row, Unit } from '../support/rows.ts';
 
 interface Headline {
   readonly title: string;
@@ -8,14 +8,40 @@ interface Headline {
   readonly what: RegExp;
   /** The beginning of their baselines' names. */
   readonly baseline: string;
+  /** Chooses among rows with several. */
+  readonly unit?: Unit;
 }
 
 const HEADLINES: readonly Headline[] = [
-  ...['PGlite', 'Linux'].map((baseline) => ({
-    title: 'PostgreSQL: a Vitest suite, with a fresh database for each test',
+  {
+    title: 'PostgreSQL: 300 tests, with a fresh database each',
+    what: /300 tests, a database each/,
+    baseline: 'Linux',
+    unit: 's',
+  },
+  {
+    title: 'PostgreSQL: 30 such tests, or 300 that never reset',
+    what: /30 tests|never reset/,
+    baseline: 'Linux',
+    unit: 's',
+  },
+  {
+    title: 'CPU time of these suites',
+    what: /^(Vitest|pytest):/,
+    baseline: 'Linux',
+    unit: 'CPU s',
+  },
+  {
+    title: 'Peak memory of these suites',
+    what: /^(Vitest|pytest):/,
+    baseline: 'Linux',
+    unit: 'MiB',
+  },
+  {
+    title: 'PostgreSQL: 300 tests, with a fresh database each',
     what: /^A Vitest suite/,
-    baseline,
-  })),
+    baseline: 'PGlite',
+  },
   {
     title: 'PostgreSQL: start, copy or reset',
     what: /^(Import|A start|A fresh copy|A reset)/,
@@ -39,9 +65,10 @@ const HEADLINES: readonly Headline[] = [
 
 const ratioOf = ({ value, baseline }: Row): number => value / (baseline?.value ?? NaN);
 
-function rangeOf({ title, what, baseline }: Headline, rows: readonly Row[]): string {
+function rangeOf({ title, what, baseline, unit }: Headline, rows: readonly Row[]): string {
   const [lowest, ...others] = rows
     .filter((row) => what.test(row.what) && row.baseline?.name.startsWith(baseline))
+    .filter((row) => row.unit === (unit ?? row.unit))
     .sort((a, b) => ratioOf(a) - ratioOf(b))
     .map(formatRatio);
   if (lowest === undefined) {

@@ -5,6 +5,7 @@ import { output } from './report.ts';
 
 /** The tables of the page. */
 export type Table =
+  | 'test-suites'
   | 'databases-in-tests'
   | 'mariadb'
   | 'servers'

@@ -31,8 +31,9 @@ export async function startPostgres(
   port: number,
   password: string,
   initdbOptions: readonly string[] = [],
+  parent = tmpdir(),
 ): Promise<Postgres> {
-  const directory = mkdtempSync(join(tmpdir(), 'postgres-'));
+  const directory = mkdtempSync(join(parent, 'postgres-'));
   const secret = join(directory, 'password');
   writeFileSync(secret, password);
   const isRoot = process.getuid?.() === 0;
