@@ -86,7 +86,12 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       JSON.stringify([login, locale]) === JSON.stringify([loginOf(origin ?? {}), origin?.locale]);
     const zones = timeZone !== undefined &&
       isSimulated(options, storage) && { timezone: timeZone, log_timezone: timeZone };
+    // Host directories lack `syncfs`, whose failure PostgreSQL only logs. It would replay a log that is not durable.
+    const data =
+      directoryIn(options.args ?? []) ?? options.settings?.['data_directory'] ?? directory;
+    const lacksSyncfs = storage.hasHostDirectory && storage.isPersistent(String(data));
     const settings = {
+      ...(lacksSyncfs && { recovery_init_sync_method: 'fsync' }),
       ...zones,
       ...options.settings,
       port,

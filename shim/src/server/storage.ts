@@ -97,7 +97,7 @@ export class Storage {
     this.#root.isSimulated = true;
   }
 
-  /** Whether the server can write to a directory of this machine. @internal */
+  /** Whether the server can write to a directory of this machine. */
   get hasHostDirectory(): boolean {
     return this.#mounts.some((mount) => mount.directory !== undefined && isPersistent(mount));
   }

@@ -8,19 +8,30 @@ import { requireProgram } from '../../support/requirements.ts';
 import { runOk } from '../../support/sdk.ts';
 import { TIMEOUT_MS } from './system.ts';
 
-test('a first start in a host directory makes its files durable with few flushes', async (t) => {
+/** The calls of a first start in a host directory, and of the code that follows it. */
+async function traceOf(code: string): Promise<string> {
   requireProgram('strace', 'strace');
   using project = new ServerProject();
   await project.install('postgres-18');
   const cwd = project.directory;
   mkdirSync(join(cwd, 'stored'));
   const script = `import { start } from '@backtab/postgres-18';
-    await (await start({ mounts: { '/data': { directory: 'stored' } }, timeoutMs: ${TIMEOUT_MS} })).stop();`;
+    const server = await start({ mounts: { '/data': { directory: 'stored' } }, timeoutMs: ${TIMEOUT_MS} });
+    ${code}
+    await server.stop();`;
   const calls = 'trace=/^(f(data)?sync|openat|write|mkdir.*|rename.*)$';
   const strace = ['-fy', '--seccomp-bpf', '-e', calls, '-o', 'trace'];
   await runOk('strace', [...strace, process.execPath, '-e', script], { cwd });
-  const trace = readFileSync(join(cwd, 'trace'), 'utf8');
+  return readFileSync(join(cwd, 'trace'), 'utf8');
+}
 
+test('recovery in a host directory syncs even the files that it does not change', async () => {
+  const trace = await traceOf('await server.faults.crash();');
+  assert.ok(/fsync\(.*stored\/data\/base\/1\/PG_VERSION>/.test(trace));
+});
+
+test('a first start in a host directory makes its files durable with few flushes', async (t) => {
+  const trace = await traceOf('');
   const flushes = trace.match(/sync\(/g)?.length ?? 0;
   t.diagnostic(`${flushes} flushes`);
   assert.ok(flushes < 100);

@@ -50,6 +50,7 @@ export function testKill(system: System, place: string, options: object): void {
         process.kill(process.pid, 'SIGKILL');
       }
       assert.match(server.logs(), /automatic recovery/);
+      assert.doesNotMatch(server.logs(), /could not (synchronize|fsync)/);
       assert.deepEqual((await server.query('TABLE notes')).rows, [{ word: 'é' }]);
       await assert.rejects(start(options), { code: 'EBUSY' });
       await server.stop();`;
