@@ -99,9 +99,10 @@ export async function copyToDirectory(
   const pending = entries.filter(({ type }) => type === 'file').values();
   // On macOS, each sync of Node.js empties the drive's cache, which is slow. O_SYNC only hands the data to the
   // drive there, and the syncs of the directories then flush all of it, with the names. Windows cannot sync those.
+  // Bun and Deno reimplement node:fs, and might drop the flag.
   const { O_CREAT, O_EXCL, O_SYNC, O_WRONLY } = fs.constants;
   const durably =
-    process.platform === 'win32'
+    process.platform === 'win32' || 'bun' in process.versions || 'deno' in process.versions
       ? { flag: 'wx', flush: true }
       : { flag: O_WRONLY | O_CREAT | O_EXCL | O_SYNC };
   const copyFiles = async (): Promise<void> => {
