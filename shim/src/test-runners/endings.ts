@@ -21,9 +21,14 @@ export function endingsOf(request: Request, servers: Lease['servers']): () => Pr
   };
 }
 
+/** A socket whose data is not being read may not get to its end. One with an iterator only seems paused. */
+function isReading({ socket }: Client): boolean {
+  const isPaused = socket.isPaused() && socket.listenerCount('readable') === 0;
+  return socket.readableLength === 0 && !isPaused;
+}
+
 async function allEnded(clients: readonly Client[]): Promise<void> {
-  // A socket whose data is not being read does not get to its end.
-  const reading = clients.filter(({ socket }) => socket.readableLength === 0);
+  const reading = clients.filter(isReading);
   if (reading.length === 0) return;
   const { promise: expired, resolve } = Promise.withResolvers<undefined>();
   const timer = setTimeout(resolve, PATIENCE_MS);

@@ -149,6 +149,10 @@ function watchClient(
   // The Node.js of a test's child process may lack `Promise.withResolvers`.
   const ended = new Promise<void>((done) => void (resolve = done));
   const client = { socket, port, ended, isStale: () => count() > first + 1 };
+  // The socket below one of TLS no longer shows whether its data is being read.
+  for (const other of 'encrypted' in socket ? openClients() : [])
+    if (other.port === port && other.socket.localPort === socket.localPort)
+      openClients().delete(other);
   openClients().add(client);
   const emit: Emit = socket.emit.bind(socket);
   socket.emit = (event: string, ...args: unknown[]): boolean => {
