@@ -29,7 +29,11 @@ test('an argument that a batch file would not get unchanged is refused', () => {
     ['', '%'.repeat(1100), /too long/],
     ['@echo off\r\n@CALL npm %*', '^1.0', /"call"/],
     [`${delayed}node "%~2"`, 'a!', /delayed expansion/],
+    ['set "ARGS=%*"', 'a&b', /outside quotes/],
+    ['if "%2"=="" exit', 'a|b', /outside quotes/],
+    ['"node" %~2', '>a', /outside quotes/],
   ] as const)
     assert.throws(() => batchLine('a.cmd', text, ['first', word]), message);
   batchLine('a.cmd', `${delayed}call :find\r\nendlocal\r\nrem call it with %*\r\nnode %*`, ['%^!']);
+  batchLine('a.cmd', 'rem "%1"\r\nif "%~1"=="" exit\r\n"%~dp0node" "%CLI%" %1 %*', ['a&b']);
 });

@@ -73,6 +73,12 @@ const LOSSES: [characters: RegExp, text: RegExp, cause: string][] = [
     /enabledelayedexpansion((?!endlocal|disabledelayed)[^])*%~?[*1-9]/i,
     '!, which delayed expansion in this batch file would change',
   ],
+  [
+    /[&|<>^]/,
+    // Further quotes, as in "%1", cancel ours, and %~1 removes them.
+    /^(?![\t @]*(rem\b|::))([^"\n]|"[^"\n]*")*("[^"\n]*%[*1-9]|%~[1-9])/im,
+    '&, |, <, > or ^, which this batch file would leave outside quotes',
+  ],
 ];
 
 /**
