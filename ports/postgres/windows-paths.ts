@@ -70,8 +70,9 @@ function mapFiles(
   exists: (path: string) => boolean,
 ): string[] {
   const [valued = '', files = ''] = OPTIONS[client] ?? [];
-  // A long option may be abbreviated.
+  // A long option may be abbreviated, but pgbench's --log is one of its own.
   const takesFile = (option: string): boolean =>
+    `${client} ${option}` !== 'pgbench --log' &&
     files.split(' ').some((each) => each.startsWith(option));
   const form = new RegExp(`^(?:(--[^=]+)=?|-[^-${valued}]*([${valued}]))`);
   /** The option whose value is the next argument. */

@@ -16,6 +16,7 @@ test('only the arguments that name files are translated', () => {
     'pg_dump -cf \\\\?\\C:\\a --filter C:b': '-cf /C:/a --filter /C:/app/b',
     'pg_restore -t a\\b --dbname X://y .\\dump': '-t a\\b --dbname X://y /C:/app/dump',
     'pgbench -L 5 -f .\\a@2': '-L 5 -f /C:/app/a@2',
+    'pgbench --log postgres://h/d': '--log postgres://h/d',
   };
   for (const [line, expected] of Object.entries(lines))
     assert.equal(translate(line).args.join(' '), expected);
