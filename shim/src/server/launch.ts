@@ -3,14 +3,14 @@ import { JsonValue } from '../json.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import { moveClock, readDuration, readTime } from './clock.ts';
 import { rethrowWithCode } from './errors.ts';
-import { handoverMember } from './handover.ts';
+import { addressOf, handoverMember } from './handover.ts';
 import type { AnyInstance } from './instance.ts';
 import { keepAlive, withKeepAlive } from './keep-alive.ts';
 import { observerMember } from './observer.ts';
 import type { ServerOptions } from './options.ts';
 import { between } from './read-options.ts';
 import type { Kind } from './recipe.ts';
-import type { Server, ServerClock, ServerFaults } from './server.ts';
+import type { Server, ServerClock, ServerFaults, Snapshot } from './server.ts';
 import { snapshotOf } from './snapshot.ts';
 import { startOrTakeSpare } from './spare.ts';
 import { SHARING } from './takeover.ts';
@@ -29,9 +29,6 @@ export async function launch<Options extends ServerOptions>(
 ): Promise<Server> {
   const instance = await startOrTakeSpare(kind, options);
   const { supervisor, recipe } = instance;
-  const { node } = supervisor.running;
-  const { host, port } = supervisor.published ?? { host: node.name, port: node.port };
-  const url = port === 0 ? '' : recipe.url(`${host.includes(':') ? `[${host}]` : host}:${port}`);
   let turn: Promise<unknown> = Promise.resolve();
   const inTurn: InTurn = (work) => {
     const result = turn.then(() => {
@@ -47,9 +44,13 @@ export async function launch<Options extends ServerOptions>(
     turn = keepAlive(stopped).catch(() => undefined);
     return stopped;
   };
+  const capture = async (): Promise<() => Promise<Snapshot>> => {
+    const complete = await inTurn(() => instance.capture());
+    return () => keepAlive(complete()).then(snapshotOf);
+  };
   return {
-    ...{ host, port, url, node },
-    env: recipe.clientEnv?.({ host, port, url }) ?? {},
+    ...addressOf(instance),
+    node: supervisor.running.node,
     exited: supervisor.exited,
     async connect() {
       await inTurn(() => Promise.resolve());
@@ -75,7 +76,7 @@ export async function launch<Options extends ServerOptions>(
     },
     kill: (signal) => supervisor.kill(signal),
     stop,
-    ...(recipe.isSlowToWarm && recipe.isPassive && handoverMember(instance)),
+    ...(recipe.isSlowToWarm && recipe.isPassive && handoverMember(instance, capture)),
     ...observerMember(instance),
     ...{ [SHARING]: true },
     // Safari has no such symbol.
