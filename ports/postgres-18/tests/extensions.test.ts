@@ -75,7 +75,7 @@ suite('the extensions of version 18', async () => {
 
   test('arguments preload it too, also for a new directory with another port', async () => {
     const args = ['-c', 'shared_preload_libraries=pg_cron'];
-    const mounts = [{ path: '/data', directory: mkdtempSync(join(project.directory, 'data-')) }];
+    const mounts = { '/data': { directory: mkdtempSync(join(project.directory, 'data-')) } };
     await using server = await start({ args, init, mounts, port: 6000, password: 'secret' });
     await checkJobs(server, 2020);
   });
