@@ -3,8 +3,8 @@ import type { PublishedPort } from '../index.ts';
 import type { AnyInstance } from './instance.ts';
 import type { Server, Snapshot } from './server.ts';
 
-/** A registered symbol, because the tool has its own copy of this module. */
-const HANDOVER = Symbol.for('backtab.handover.1');
+/** A registered symbol, because the tool has its own copy of this module, perhaps of another release. */
+const HANDOVER = Symbol.for('backtab.handover.2');
 
 /** How long a busy program may take to answer, in milliseconds. */
 const PATIENCE_MS = 2000;
@@ -14,6 +14,8 @@ export type Address = Pick<Server, 'host' | 'port' | 'url' | 'env'>;
 
 /** The two sides of a handover. */
 export interface Handover {
+  /** What the server object had at its start. */
+  readonly address: Address;
   /** Resolves to whether the server is still an exact copy of its snapshot. */
   isUntouched(): Promise<boolean>;
   /** Frees the published port, and leaves the connections open. */
@@ -38,6 +40,7 @@ export function addressOf({ supervisor, recipe }: AnyInstance): Address {
 export function handoverMember(instance: AnyInstance, capture: Handover['capture']): object {
   const { supervisor } = instance;
   const handover: Handover = {
+    address: addressOf(instance),
     isUntouched: () => instance.isUntouched(),
     stopListening: () => supervisor.stopListening(PATIENCE_MS),
     listenAt: (port = { host: '127.0.0.1', port: 0 }) =>
@@ -48,10 +51,16 @@ export function handoverMember(instance: AnyInstance, capture: Handover['capture
   return { [HANDOVER]: handover };
 }
 
-/** Undefined for a server whose restore is fast enough, and for the packages of release 0.1.0. */
+/**
+ * Undefined for a server whose restore is fast enough, or of an older release. So it is if a user's module has
+ * changed the URL or the variables, which `listenAt` could not repeat for a new port.
+ */
 export function handoverOf(server: Server): Handover | undefined {
   // cast: only `handoverMember` sets it.
-  return Reflect.get(server, HANDOVER) as Handover | undefined;
+  const handover = Reflect.get(server, HANDOVER) as Handover | undefined;
+  const textOf = ({ host, port, url, env }: Address): string =>
+    JSON.stringify([host, port, url, env]);
+  return handover && textOf(handover.address) === textOf(server) ? handover : undefined;
 }
 
 /** Makes {@link handoverOf} return undefined for a server. */

@@ -88,6 +88,47 @@ test('a seat that follows a closed one takes its spare', async () => {
   assert.deepEqual([new URL(url).host, env['DATABASE_URL']], [`127.0.0.1:${port}`, url]);
 });
 
+test("each seat has the variables that a user's module adds", async () => {
+  const startOwn = async (options: object): Promise<Postgres.PostgresServer> => {
+    const server = await start(options);
+    return { ...server, env: { ...server.env, SHOP_URL: server.url } };
+  };
+  const template = new Template(plan, startOwn, snapshot);
+  for (let lease = 0; lease < 2; lease++) {
+    const seat = await Seat.open(template, project.directory);
+    assert.equal(seat.description.env['SHOP_URL'], seat.description.url);
+    await assertNextId(seat, 1);
+    await seat.beginTest();
+    await assertNextId(seat, 1);
+    await seat.close();
+  }
+});
+
+test('seats that outnumber the spares see only their own seeds and rows', async () => {
+  const template = new Template(plan, start, snapshot);
+  const work = async (seeds: number): Promise<void> => {
+    const seat = await Seat.open(template, project.directory);
+    await seat.beginFile(template);
+    for (let id = 1; id <= seeds; id++) await assertNextId(seat, id);
+    if (seeds > 0) await seat.keep();
+    for (let round = 0; round < 3; round++) {
+      await seat.beginTest();
+      await assertNextId(seat, seeds + 1);
+    }
+    await seat.endFile();
+    await seat.close();
+  };
+  const count = copies.length;
+  await Promise.all([0, 0, 0, 1, 2].map(work));
+  const answers = await Promise.allSettled(
+    copies.slice(count).map(async (copy) => (await copy).query('SELECT')),
+  );
+  assert.ok(
+    answers.filter(({ status }) => status === 'fulfilled').length <= 2,
+    'only the spares are left',
+  );
+});
+
 test("with fresh: 'file', one server is restored, without the last file's log", async () => {
   const template = new Template({ ...plan, fresh: 'file' }, start, snapshot);
   const count = copies.length;
