@@ -45,16 +45,12 @@ function add(what: string, unit: Unit, value: number, baseline?: Row['baseline']
   });
 }
 
-async function compare(
-  what: string,
-  suiteFor: SuiteFor,
-  { withTmpfs = false } = {},
-): Promise<void> {
+async function compare(what: string, suiteFor: SuiteFor, onTmpfs?: SuiteFor): Promise<void> {
   const ours = await costOf(project, suiteFor());
   const linux = await costOnLinux(suiteFor, '/var/tmp');
   add(what, 's', ours.seconds, { name: 'Linux', value: linux.seconds });
-  if (withTmpfs) {
-    const { seconds } = await costOnLinux(suiteFor, '/dev/shm');
+  if (onTmpfs) {
+    const { seconds } = await costOnLinux(onTmpfs, '/dev/shm');
     add(what, 's', ours.seconds, { name: 'Linux, on tmpfs', value: seconds });
   }
   add(what, 'CPU s', ours.cpuSeconds, { name: 'Linux', value: linux.cpuSeconds });
@@ -62,9 +58,11 @@ async function compare(
 }
 
 await compare('Vitest: 300 tests, a database each', vitestSuite);
-await compare('pytest: 300 tests, a database each', (url) => pytestSuite(300, 'database', url), {
-  withTmpfs: true,
-});
+await compare(
+  'pytest: 300 tests, a database each',
+  (url) => pytestSuite(300, 'database', url),
+  (url) => pytestSuite(300, 'database', url, 'file_copy'),
+);
 await compare('pytest: 30 tests, a database each', (url) => pytestSuite(30, 'database', url));
 await compare('pytest: 300 tests that never reset', (url) => pytestSuite(300, 'rollback', url));
 const { poolMiB, plainMs, seededMs } = await measureResets(project);

@@ -39,12 +39,12 @@ connect("migrated").execute(open("schema.sql").read())
 os.environ["DATABASE_URL"] = "${server}/migrated"
 `;
 
-const copying = (server: string): string => `
+const copying = (server: string, strategy: string): string => `
 os.environ["DATABASE_URL"] = "${server}/test"
 
 @pytest.fixture(autouse=True)
 def database():
-    admin.execute("create database test template migrated")
+    admin.execute("create database test template migrated strategy ${strategy}")
     yield
     # The drop would sleep for 100 ms if the test's backend had not exited yet.
     while admin.rowcount != 0:
@@ -60,15 +60,24 @@ function fixtureOfGuide(): string {
   );
 }
 
-/** @param server - The URL of a server on Linux. Without it, the suite runs in `backtab with`. */
-export function pytestSuite(count: number, isolation: Isolation, server?: string): Suite {
+/**
+ * @param server - The URL of a server on Linux. Without it, the suite runs in `backtab with`.
+ * @param strategy - How that server copies a template. The default is PostgreSQL's.
+ */
+export function pytestSuite(
+  count: number,
+  isolation: Isolation,
+  server?: string,
+  strategy = 'wal_log',
+): Suite {
   const suite = (fixtures: string, ...wrapper: string[]): Suite => ({
     files: { 'test_all.py': testFile(count, isolation), 'conftest.py': fixtures },
     command: [...wrapper, '/usr/bin/python3', '-m', 'pytest', '-q'],
     success: new RegExp(`^${count} passed`, 'm'),
   });
   const isFresh = isolation === 'database';
-  if (server !== undefined) return suite(migrating(server) + (isFresh ? copying(server) : ''));
+  if (server !== undefined)
+    return suite(migrating(server) + (isFresh ? copying(server, strategy) : ''));
   const tool = [process.execPath, join(root, 'backtab')];
   const servers = [PACKAGE, 'scheme=postgresql', 'migrations=schema.sql'];
   return suite(isFresh ? fixtureOfGuide() : '', ...tool, 'with', ...servers, '--');
