@@ -45,6 +45,8 @@ export class Landmarks {
     const { way } = this;
     // Replies vary most, and matter only after the last change: they may acknowledge it.
     while (!replies.has(call) && replies.has(way.at(-1)?.call ?? '')) way.pop();
+    // A kill leaves the same files without a sync, which another thread may finish later.
+    if (call === 'create') while (way.at(-1)?.call === 'sync') way.pop();
     const [name, last] = [call === 'mkdir' ? '' : (names.at(-1) ?? ''), way.at(-1)];
     if (last?.call === call && last.name === name) count += way.pop()?.count ?? 0;
     way.push({ call, name, count });
