@@ -62,7 +62,7 @@ test('a cluster under faults has one hash for all observers', longOnly, () =>
 );
 
 test('processes that share an instance have one hash for all observers', longOnly, () =>
-  compare({ nodes: [{ program: testProgram('../conformance/process-fork') }] }),
+  compare({ nodes: [{ program: testProgram('../../linux/conformance/process-fork') }] }),
 );
 
 test('an HTTP handler has one hash for all observers', longOnly, async () => {
