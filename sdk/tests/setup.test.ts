@@ -96,7 +96,7 @@ test('set-up runs in the Node.js of this machine, of conda-forge, or of npm', as
 
 test('the help describes every component', async () => {
   const known = /there are (.*)/.exec((await run(setup, ['kitchen'])).stderr)?.[1] ?? '';
-  const words = (await runOk(setup, ['--help'])).stdout.split(/[^\w-]+/);
+  const words = (await runOk(setup, ['--help'])).stdout.split(/[^\w.-]+|\.\s/);
   assert.deepEqual(
     known.split(', ').filter((name) => !words.includes(name)),
     [],
