@@ -31,6 +31,5 @@ export function formatPorts(
     const rows = shown.filter((each) => each.kind === kind).map(rowOf);
     return rows.length === 0 ? [] : ['', `${heading}:`, ...rows];
   });
-  const ungrouped = shown.filter(({ kind }) => kind === undefined).map(rowOf);
-  return [row('PORT', 'INSTALLED', 'PREBUILT', 'DESCRIPTION'), ...ungrouped, ...groups].join('\n');
+  return [row('PORT', 'INSTALLED', 'PREBUILT', 'DESCRIPTION'), ...groups].join('\n');
 }

@@ -13,8 +13,7 @@ export const prefixPlaceholder = '@BACKTAB_PREFIX@';
 export interface PortEntry {
   name: string;
   about: string;
-  /** Missing in the SDK of 0.2.0, which later builds of the repository with that version also accept. */
-  kind?: string;
+  kind: string;
   depends: readonly string[];
   isPrebuilt: boolean;
 }
