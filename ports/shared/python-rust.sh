@@ -18,10 +18,6 @@ pyo3_object() (
   cat >"$target/entry.c" <<END
 // The linker takes from an archive only what is referred to.
 void *PyInit_$name(void), *(*const backtab_entry)(void) = PyInit_$name;
-// std's personality function is an external symbol too. WebAssembly never calls it, so libunwind lacks these.
-long _Unwind_GetIPInfo(void *context, int *is_exact) { __builtin_trap(); }
-long _Unwind_GetTextRelBase(void *context) { __builtin_trap(); }
-long _Unwind_GetDataRelBase(void *context) { __builtin_trap(); }
 END
   "$CC" -O2 -r "$target/entry.c" "${BACKTAB_LAUNCHER%/*}/sdk/rust/backtrace/host.c" "$target"/*/release/*.a -o "$object"
   grep -q " T PyInit_$name\$" < <("$NM" "$object") ||
