@@ -6,6 +6,7 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { before, test, type TestContext } from 'node:test';
+import { toolchain } from '../../builder/checkout.ts';
 import { backtabCommand } from '../../release/installed.ts';
 import { driverFor, runOk } from '../../tests/support/sdk.ts';
 import { save, unusedPort, Watching } from '../../tests/support/watching.ts';
@@ -58,7 +59,8 @@ for (const command of commands) {
     });
     const inner = [process.execPath, backtabCommand, ...command.split(' ')];
     const args = [backtabCommand, 'with', './server.mjs', '--', ...inner];
-    const { stdout } = await runOk(process.execPath, args, { cwd: scratch });
+    const env = { BACKTAB_TOOLCHAIN: toolchain };
+    const { stdout } = await runOk(process.execPath, args, { cwd: scratch, env });
     assert.equal(stdout, 'hello\nrefused\n');
   });
 }
