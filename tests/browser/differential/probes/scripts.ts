@@ -113,8 +113,12 @@ export const workers: Probes = {
   'worker-fetch': worker(`${posted(`'@/a.txt'`)}.then(postMessage)`),
   'worker-import-scripts': worker(`importScripts('@/a.js'); postMessage(1)`),
   'worker-module': worker(`import value from '@/a.mjs'; postMessage(value)`, 'module'),
-  'worker-nested': worker(`const inner = new Worker('@/inner.js');
-    inner.onmessage = inner.onerror = ({ type }) => postMessage(type)`),
+  'worker-nested': {
+    ...worker(`const inner = new Worker('@/inner.js');
+      inner.onmessage = inner.onerror = ({ type }) => postMessage(type)`),
+    // In Firefox under WebDriver, `new Worker` in a worker can hang, also on an ordinary server.
+    only: 'chromium',
+  },
   'worker-web-socket': worker(`${socket}.onerror = () => postMessage(1)`),
   'worker-shared': {
     script: `const worker = new SharedWorker('@/worker.js');
