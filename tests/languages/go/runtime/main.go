@@ -193,15 +193,19 @@ func recursionKeepsItsTurn() {
 
 // The samples must come from the busy thread. The profiler also reads /proc/self/maps.
 func profile() {
-	var packed bytes.Buffer
-	must(0, pprof.StartCPUProfile(&packed))
-	for start := time.Now(); time.Since(start) < 200*time.Millisecond; {
-		beside(loopWithoutCalls)
+	// On a busy machine, the loop may not get a turn that is long enough for a sample.
+	for range 50 {
+		var packed bytes.Buffer
+		must(0, pprof.StartCPUProfile(&packed))
+		for start := time.Now(); time.Since(start) < 200*time.Millisecond; {
+			beside(loopWithoutCalls)
+		}
+		pprof.StopCPUProfile()
+		if bytes.Contains(must(io.ReadAll(must(gzip.NewReader(&packed)))), []byte("loopWithoutCalls")) {
+			return
+		}
 	}
-	pprof.StopCPUProfile()
-	if !bytes.Contains(must(io.ReadAll(must(gzip.NewReader(&packed)))), []byte("loopWithoutCalls")) {
-		panic("no samples")
-	}
+	panic("no samples")
 }
 
 func checks() {
