@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { toolchain } from '../../builder/checkout.ts';
 import { backtabCommand } from '../../release/installed.ts';
 import { save, unusedPort, Watching } from '../../tests/support/watching.ts';
 import { scratch, start, wasm } from './built-tool.ts';
@@ -30,7 +31,7 @@ test('sources and headers are rebuilt, and failures wait for the next change', a
       }
     }`;
   const word = (text: string) => ({ '../shared/word.h': `#define WORD "${text}"` });
-  const build = `--build='${backtabCommand}' cc app.c -o app.wasm`;
+  const build = `--build=BACKTAB_TOOLCHAIN='${toolchain}' '${backtabCommand}' cc app.c -o app.wasm`;
   const { tool } = watch(
     context,
     { 'app.c': 'oops', ...word('one') },
