@@ -187,7 +187,8 @@ test('the cluster page: the leader is killed, and no write is lost', patience, a
   const find = (selector: string): string => `demo.document.querySelector('${selector}')`;
   const shows = (selector: string, pattern: RegExp) =>
     matching(() => tab.evaluate(`${find(selector)}?.innerText`), pattern);
-  const readBack = /(\d+) writes acknowledged, none lost: the last [1-9]\d* were just read back/;
+  // WebKit omits a space at which the line wraps.
+  const readBack = /(\d+) writes acknowledged, none lost:\s*the last [1-9]\d* were just read back/;
 
   const [, leader = ''] = await shows('#caption', /^Node (\d+) is the leader/);
   await shows('#writes', readBack);
