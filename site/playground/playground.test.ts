@@ -22,9 +22,12 @@ let url: string;
 /** How often the server has been asked to build the compiler. The first time, that fails. */
 let builds = 0;
 
+const makePlayground = () =>
+  promisify(execFile)(process.execPath, [join(root, 'release/site/playground.ts')]);
+
 async function buildCompiler(): Promise<boolean> {
   if (++builds === 1) return false;
-  await promisify(execFile)(process.execPath, [join(root, 'release/site/playground.ts')]);
+  await makePlayground();
   return true;
 }
 
@@ -83,6 +86,8 @@ test('the keyboard can leave the editor and add a file', async () => {
 });
 
 suite('with the compiler', longOnly, () => {
+  // The first build can take longer than the page's waits.
+  before(makePlayground);
   const click = (selector: string): Promise<void> => page.locator(selector).click();
   const marked = async (): Promise<string | undefined> =>
     (await page.waitForSelector('.cm-lintRange-error'))?.evaluate((each) => each.textContent);
