@@ -23,6 +23,9 @@ for (const block of blocksOf(page)) {
   } else if (language === 'js') {
     site ??= await Site.start();
     await site.run(block);
+  } else if (language === 'json') {
+    // An editor's settings, which the tests of that language try.
+    JSON.parse(text);
   } else {
     assert.equal(language, 'sh', `nothing here runs a block of "${language}"`);
     await (step ? step(shell, text) : shell.run(text));
