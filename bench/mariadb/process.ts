@@ -10,7 +10,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startNative } from '../../ports/mariadb-11/tests/native.ts';
 import type * as MariaDB from '../../ports/mariadb-11/server.ts';
-import { freePort } from '../../tests/network/machines/ports.ts';
+import { freePort } from '../../shim/src/net/testing/ports.ts';
 import { median } from '../support/report.ts';
 
 /** Milliseconds, by what was measured. */

@@ -9,14 +9,15 @@ import { before, test, type TestContext } from 'node:test';
 import { toolchain } from '../../builder/checkout.ts';
 import { backtabCommand } from '../../release/installed.ts';
 import { driverFor, runOk } from '../../tests/support/sdk.ts';
-import { save, unusedPort, Watching } from '../../tests/support/watching.ts';
+import { freePort } from '../../shim/src/net/testing/ports.ts';
+import { save, Watching } from '../../tests/support/watching.ts';
 import { scratch } from './built-tool.ts';
 
 const source = join(import.meta.dirname, 'programs/greeter.c');
 before(() => runOk(driverFor(source), [source, '-o', join(scratch, 'app.wasm')]));
 
 async function serve(context: TestContext, options: string, address: string) {
-  const port = await unusedPort();
+  const port = await freePort();
   const published = `--publish ${port}:80 --publish ${port}:80/udp --profile profile`;
   const tool = new Watching(context, scratch, `run ${published} ${options} app.wasm ${address}`);
   await tool.says('ready');

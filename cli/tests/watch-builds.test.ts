@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { toolchain } from '../../builder/checkout.ts';
 import { backtabCommand } from '../../release/installed.ts';
-import { save, unusedPort, Watching } from '../../tests/support/watching.ts';
+import { freePort } from '../../shim/src/net/testing/ports.ts';
+import { save, Watching } from '../../tests/support/watching.ts';
 import { scratch, start, wasm } from './built-tool.ts';
 
 function watch(context: TestContext, files: Record<string, string>, ...args: string[]) {
@@ -93,7 +94,7 @@ test('a directory can be replaced, and a program that stays loses no data', asyn
 });
 
 test('a client that does not read cannot prevent a restart', async (context) => {
-  const port = await unusedPort();
+  const port = await freePort();
   const { tool } = watch(
     context,
     { a: 'a' },

@@ -11,7 +11,8 @@ import type { Page } from 'puppeteer-core';
 import { root } from '../../builder/checkout.ts';
 import { JsonValue, readNode } from '../../shim/src/nodejs/description.ts';
 import { browserSetting } from '../../tests/support/settings.ts';
-import { save, unusedPort, Watching } from '../../tests/support/watching.ts';
+import { freePort } from '../../shim/src/net/testing/ports.ts';
+import { save, Watching } from '../../tests/support/watching.ts';
 import { findBrowser } from '../src/browser/browsers.ts';
 import { PageServer } from '../src/browser/client/page-server.ts';
 import { launchBrowser } from '../src/browser/host/browser.ts';
@@ -37,7 +38,7 @@ async function shows(page: Page, wanted: string): Promise<void> {
 }
 
 async function serve(context: TestContext, ...options: string[]) {
-  const port = await unusedPort();
+  const port = await freePort();
   save(scratch, { a: 'one' });
   const args = ['--runtime=node', '--file=/www/a=a', `--publish=${port}:80`, ...options];
   const tool = new Watching(context, scratch, ['run', '--watch', ...args, wasm('watched')]);
@@ -79,7 +80,7 @@ test('--no-reload leaves pages unchanged', async (context) => {
 
 test('a page of a node URL reloads without scripts', async (context) => {
   // Only its host can drive the tool's browser, so the test takes the host's place.
-  const port = await unusedPort();
+  const port = await freePort();
   const origin = `http://127.0.0.1:${port}`;
   const files = await serveOrigin(port, join(dirname(toolFile), 'page'), join(root, 'shim/dist'));
   const pages = await PageServer.listen(origin);

@@ -7,7 +7,8 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { variants } from '../../tests/support/settings.ts';
-import { save, unusedPort, Watching } from '../../tests/support/watching.ts';
+import { freePort } from '../../shim/src/net/testing/ports.ts';
+import { save, Watching } from '../../tests/support/watching.ts';
 import { scratch, wasm } from './built-tool.ts';
 
 const program = readFileSync(wasm('watched'));
@@ -23,7 +24,7 @@ const get = async (port: number): Promise<string> =>
 
 for (const place of variants(1, ['node', 'browser', 'node --disk data', 'browser --disk data'])) {
   test(`run keeps the disk and the port, and takes only whole files (${place})`, async (context) => {
-    const [folder, port] = [project({ 'www/a': 'a', 'www/b': 'b' }), await unusedPort()];
+    const [folder, port] = [project({ 'www/a': 'a', 'www/b': 'b' }), await freePort()];
     const options = `--runtime ${place} --profile profile --dir /www=www --publish ${port}:80`;
     const tool = new Watching(context, folder, `run --watch ${options} app.wasm`);
     await tool.says('start 1: ab\n');
@@ -49,7 +50,7 @@ for (const place of variants(1, ['node', 'browser', 'node --disk data', 'browser
 
 for (const runtime of variants(1, ['node', 'browser'])) {
   test(`up restarts only what has changed, in the start order (${runtime})`, async (context) => {
-    const port = await unusedPort();
+    const port = await freePort();
     const cluster = (args: string[], other = 'other'): string =>
       JSON.stringify({
         nodes: [

@@ -17,6 +17,7 @@
 #include "raft-core/seeded_random.h"
 #include "raft-storage/salvage.h"
 #include "raft-storage/testing/simulated_disk.h"
+#include "raft-wasm/net/testing/reserved_ports.h"
 #include "raft-wasm/node/administration.h"
 
 namespace raftd {
@@ -192,13 +193,7 @@ class Puppet : public TransportClient {
 
 class MemberTest : public testing::Test {
  protected:
-  // Ports that nobody else has while the test runs.
-  Endpoint NewEndpoint() {
-    uint16_t port = 0;
-    Descriptor listener;
-    EXPECT_TRUE(Listen({"127.0.0.1", 0}, &listener, &port).ok());
-    return {"127.0.0.1", port};
-  }
+  Endpoint NewEndpoint() { return {"127.0.0.1", ports_.Add()}; }
 
   void StartCluster(uint64_t size, uint64_t snapshot_bytes = 1 << 20) {
     Options options;
@@ -286,6 +281,7 @@ class MemberTest : public testing::Test {
     ASSERT_TRUE(RunUntil([&] { return node->done.contains(id); })) << data;
   }
 
+  ReservedPorts ports_;
   std::vector<std::unique_ptr<TestNode>> nodes_;
 };
 

@@ -11,6 +11,7 @@
 
 #include "raft-core/seeded_random.h"
 #include "raft-storage/testing/simulated_disk.h"
+#include "raft-wasm/net/testing/reserved_ports.h"
 
 namespace raftd {
 namespace {
@@ -27,13 +28,9 @@ class ServerDurability : public testing::Test {
 
   // On free ports.
   raft::Status Open(std::unique_ptr<Server>* server) {
-    Endpoint& own = options_.peers[options_.id] = {"127.0.0.1", 0};
-    {
-      Descriptor peers;
-      Descriptor clients;
-      EXPECT_TRUE(Listen({own.host, 0}, &peers, &own.port).ok());
-      EXPECT_TRUE(Listen({own.host, 0}, &clients, &options_.client_port).ok());
-    }
+    ReservedPorts ports;
+    options_.peers[options_.id] = {"127.0.0.1", ports.Add()};
+    options_.client_port = ports.Add();
     return Server::Start(options_, disk_.get(), &random_, &logger_, server);
   }
   void LosePower() {

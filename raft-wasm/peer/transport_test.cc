@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "raft-core/seeded_random.h"
+#include "raft-wasm/net/testing/reserved_ports.h"
 #include "raft-wasm/peer/authentication.h"
 
 namespace raftd {
@@ -132,8 +133,9 @@ TEST(Transport, CarriesLargeMessages) {
 
 TEST(Transport, FindsAPeerThatWasRestarted) {
   Station a(1, 11);
-  auto b = std::make_unique<Station>(2, 12);
-  const uint16_t port = b->port();
+  ReservedPorts ports;
+  const uint16_t port = ports.Add();
+  auto b = std::make_unique<Station>(2, 12, port);
   a.Knows(*b);
   ASSERT_TRUE(RunUntil({&a, b.get()}, [&] { return a.IsConnectedTo(*b); }));
   b.reset();

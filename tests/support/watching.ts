@@ -2,10 +2,8 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { listen } from '../../cli/src/common/http/listen.ts';
 import { backtabCommand } from '../../release/installed.ts';
 
 /** Writes files as many editors do, by a rename. */
@@ -16,11 +14,6 @@ export function save(folder: string, files: Record<string, string | Uint8Array>)
     writeFileSync(`${path}~`, contents);
     renameSync(`${path}~`, path);
   }
-}
-
-export async function unusedPort(): Promise<number> {
-  const server = createServer();
-  return await listen(server, 0, '127.0.0.1').finally(() => server.close());
 }
 
 export class Watching {

@@ -18,7 +18,8 @@ import {
 import { findBrowser } from '../../../cli/src/browser/browsers.ts';
 import { NatsServer } from '../../../shim/src/net/testing/nats-server.ts';
 import { blockOf } from '../../packages/docs/blocks.ts';
-import { echoing, freePort } from './ports.ts';
+import { freePort } from '../../../shim/src/net/testing/ports.ts';
+import { echoing } from './ports.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 

@@ -9,7 +9,8 @@ import { after, test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { NatsServer } from '../../../shim/src/net/testing/nats-server.ts';
 import { isLong } from '../../support/settings.ts';
-import { echoing, freePort } from './ports.ts';
+import { freePort } from '../../../shim/src/net/testing/ports.ts';
+import { echoing } from './ports.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const tool = join(root, 'backtab');

@@ -1,13 +1,6 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
-import { freePorts } from '../../../shim/src/net/testing/ports.ts';
-
-/** A port of 127.0.0.1 that nobody listens on. */
-export async function freePort(): Promise<number> {
-  const [port = 0] = await freePorts(1);
-  return port;
-}
 
 /** Listens natively and sends back what comes; the port. */
 export async function echoing(t: TestContext): Promise<number> {

@@ -4,13 +4,13 @@ import { createServer } from 'node:net';
 
 /**
  * Takes a port for this process, if no other test has it and nobody listens there. The UDP port of the
- * same number, which servers do not use, says so to tests in other processes until this one ends.
+ * same number on 127.0.0.2, which servers do not use, says so to other processes until this one ends.
  */
 async function take(port: number): Promise<boolean> {
   const claim = createSocket('udp4');
   const server = createServer();
   try {
-    await once(claim.bind(port, '127.0.0.1'), 'listening');
+    await once(claim.bind(port, '127.0.0.2'), 'listening');
     await once(server.listen(port, '127.0.0.1'), 'listening');
   } catch {
     claim.close();
@@ -34,4 +34,10 @@ export async function freePorts(count: number): Promise<number[]> {
     if (await take(port)) ports.push(port);
   }
   return ports;
+}
+
+/** A port of 127.0.0.1 that nobody listens on. */
+export async function freePort(): Promise<number> {
+  const [port = 0] = await freePorts(1);
+  return port;
 }
