@@ -33,8 +33,9 @@ function madeBy(commit: string, script: string, ...inputs: string[]) {
     const cwd = mkdtempSync(join(tmpdir(), 'backtab-previous-'));
     try {
       execFileSync('tar', ['-x'], { cwd, input: archive.stdout });
-      // It needs a toolchain of its own.
-      const env = { ...process.env, OUT, CHECKOUT: root, BACKTAB_TOOLCHAIN: '', MAKEFLAGS: '' };
+      // It needs a toolchain of its own, and its make would build nothing for an installed package.
+      const cleared = { BACKTAB_TOOLCHAIN: '', BACKTAB_INSTALLED: '', MAKEFLAGS: '' };
+      const env = { ...process.env, OUT, CHECKOUT: root, ...cleared };
       execFileSync('bash', ['-ec', script], { cwd, env, stdio: 'inherit' });
     } finally {
       rmSync(cwd, { recursive: true });
