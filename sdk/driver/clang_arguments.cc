@@ -149,6 +149,14 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
 
 }  // namespace
 
+std::vector<std::string> LlvmOptions(const Configuration& configuration) {
+  std::vector<std::string> options = {"-wasm-enable-eh"};
+  for (std::size_t i = 1; i < configuration.flags.size(); ++i) {
+    if (configuration.flags[i - 1] == "-mllvm") options.push_back(configuration.flags[i]);
+  }
+  return options;
+}
+
 std::vector<std::string> ClangArguments(Mode mode, const Configuration& configuration,
                                         const CommandLine& command, const std::string& core_module,
                                         const std::string& link_map,
@@ -165,10 +173,10 @@ std::vector<std::string> ClangArguments(Mode mode, const Configuration& configur
   // clang would run wasm-opt after the link if it found one; it must not depend on that.
   Append(list,
          {"-fuse-ld=lld", "-nostartfiles", "-nodefaultlibs", "-noprofilelib", "--no-wasm-opt"});
-  // With -flto it is the linker that generates code, and clang tells it nothing about exceptions.
-  list.push_back(
-      "-Wl,-mllvm,-wasm-enable-eh,-mllvm,-wasm-use-legacy-eh=false,-mllvm,-wasm-enable-sjlj,"
-      "-mllvm,-exception-model=wasm");
+  // With -flto it is the linker that generates code, and clang passes it none of LLVM's options.
+  list.emplace_back("-Wl,-mllvm,-exception-model=wasm");
+  for (const std::string& option : LlvmOptions(configuration))
+    list.push_back("-Wl,-mllvm," + option);
   if (command.action == Action::kPartialLink) {
     AppendArguments(configuration, command, list);
     Append(list, {"-o", command.output});

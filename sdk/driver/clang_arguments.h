@@ -11,6 +11,9 @@
 
 namespace backtab {
 
+// LLVM's own options, without `-mllvm`, for all that optimizes or generates code from IR alone.
+std::vector<std::string> LlvmOptions(const Configuration& configuration);
+
 // The whole command, clang's path first. For a link, `core_module` is where the core module goes
 // and `link_map` where the linker lists what went into it; both are unused otherwise.
 std::vector<std::string> ClangArguments(Mode mode, const Configuration& configuration,

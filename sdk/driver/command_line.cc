@@ -62,6 +62,10 @@ constexpr std::array<std::string_view, 21> kNoLink = {
     "-cc1as",       "-emit-pch",    "--help-hidden",
 };
 
+// Options after which it generates no code either.
+constexpr std::array<std::string_view, 7> kNoCode = {"-E",   "-M",   "-MM",    "-fsyntax-only",
+                                                     "-###", "-cc1", "-cc1as"};
+
 // Options that choose how native programs are loaded. They change nothing and are dropped.
 constexpr std::array<std::string_view, 9> kMeaningless = {
     "-rdynamic",         "-pie",           "-no-pie", "-static-pie", "-symbolic", "-static-libgcc",
@@ -195,7 +199,6 @@ class Parser {
     }
     result_.sanitizers = FindSanitizers(result_.arguments);
     if (!result_.sanitizers.refusal.empty()) Refuse(result_.sanitizers.refusal);
-    if (result_.sanitizers.address) result_.passes.compiles_in_steps = true;
     if (result_.action != Action::kRefuse) {
       if (print_target_) {
         result_.action = Action::kPrintTarget;
@@ -316,6 +319,8 @@ class Parser {
       result_.exit_codes = false;
     } else if (argument == "-Wnarrow-long" || argument == "-Wno-narrow-long") {
       result_.warns_of_narrow_long = argument == "-Wnarrow-long";
+    } else if (argument == "-funprototyped-calls") {
+      // Accepted for the builds that pass it. The driver always finds such calls.
     } else if (argument == "-fprocesses") {
       result_.processes = Processes::kAlways;
     } else if (argument == "-fno-processes") {
@@ -465,6 +470,7 @@ class Parser {
         argument.starts_with("--print-")) {
       no_link_ = true;
     }
+    if (Contains(kNoCode, argument)) result_.may_generate_code = false;
     if (argument == "-dynamiclib" || argument == "-bundle") {
       Refuse(std::string(argument) + " is an option for macOS; use -shared");
     }

@@ -33,6 +33,8 @@ enum class Action {
 struct CommandLine {
   Action action = Action::kCompile;
   bool has_input = false;
+  // False after -E, -fsyntax-only and the like.
+  bool may_generate_code = true;
   // One sentence that names the cause and the remedy, when `action` is kRefuse.
   std::string refusal;
   // For clang, without what the driver itself handles (the output of a link, its own switches) and

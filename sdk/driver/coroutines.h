@@ -11,21 +11,15 @@
 
 namespace backtab {
 
-// The intrinsic that every module with a coroutine declares before it is optimized.
-inline constexpr std::string_view kCoroutineBegin = "llvm.coro.begin";
-
-// Whether the source itself has a keyword of coroutines.
-bool MayDefineCoroutine(std::string_view source);
-
-// Whether an object has the names of the functions that a coroutine becomes.
-bool MayHaveSplitCoroutine(std::string_view object);
-
 // For the front end's textual IR.
 bool HasCoroutine(std::string_view module);
 std::string WithTailCallFeature(std::string_view module);
 
-// For optimized IR.
-std::string WithTailCallsOnlyOfCoroutines(std::string_view module);
+// Whether the feature comes from WithTailCallFeature, and not from the user.
+bool HasAddedTailCallFeature(std::string_view module);
+
+// Takes optimized IR. If it has the added feature, only coroutines keep their tail calls.
+std::string WithoutAddedTailCalls(std::string_view module);
 
 }  // namespace backtab
 

@@ -16,7 +16,7 @@
 
 namespace backtab {
 
-// `module` is optimized, textual IR, and must not be optimized again.
+// `module` is lowered, textual IR.
 std::string WithoutLoopsEnteredByHandlers(std::string_view module);
 
 }  // namespace backtab

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "../rewrite/text.h"
+#include "compile_job.h"
 #include "header_dependencies.h"
 #include "header_inputs.h"
-#include "ir_dumps.h"
 #include "leading_includes.h"
 #include "placement.h"
 #include "system.h"
@@ -191,8 +191,7 @@ EntryState MakeEntry(const CachedHeader& header, const std::string& key, Job job
   return precompiled.empty() ? EntryState::kUnusable : EntryState::kUsable;
 }
 
-}  // namespace
-
+// The start of the C++ file `source` that can be precompiled, or "".
 std::string CacheableLines(const std::string& source, const Configuration& configuration) {
   if (IsStream(source) || !IsFile(source)) return "";
   const std::string text = ReadFile(source).value_or("");
@@ -208,12 +207,15 @@ std::string CacheableLines(const std::string& source, const Configuration& confi
   }));
 }
 
+}  // namespace
+
 std::optional<CachedHeader> ProvideCachedHeader(const Job& job, const Configuration& configuration,
                                                 const std::string& cache,
                                                 const std::string& directory,
                                                 const JobRunner& run) {
-  if (!CompilesToObject(job) || job[job.size() - 2] != "c++" ||
-      std::ranges::any_of(job, RulesOutCache)) {
+  const std::optional<CompileJob> parts = ParseCompileJob(job);
+  if (!parts || (parts->action != "-emit-obj" && !parts->WritesObjectForLto()) ||
+      parts->language != "c++" || std::ranges::any_of(job, RulesOutCache)) {
     return std::nullopt;
   }
   const std::string lines = CacheableLines(job.back(), configuration);
@@ -259,7 +261,6 @@ int RunWithCachedHeader(const CachedHeader& header, const Job& step, const std::
     const auto rules = WithoutCachedHeader(ReadFile(listed).value_or(""), name, own);
     if (rules && WriteFile(dependencies, *rules)) return 0;
   }
-  TakeDump(directory);
   const int status = run(step, messages);
   if (failed && status == 0) Remove(header.entry + ".inputs");
   return status;

@@ -17,7 +17,6 @@
 #include <optional>
 #include <string>
 
-#include "compile_steps.h"
 #include "configuration.h"
 #include "jobs.h"
 
@@ -30,9 +29,6 @@ struct CachedHeader {
   // The path of the entry's files, without an extension.
   std::string entry;
 };
-
-// The start of the C++ file `source` that can be precompiled, or "".
-std::string CacheableLines(const std::string& source, const Configuration& configuration);
 
 // Finds or makes the entry for one of clang's jobs. `directory` is for temporary files.
 std::optional<CachedHeader> ProvideCachedHeader(const Job& job, const Configuration& configuration,

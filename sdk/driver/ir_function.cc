@@ -119,6 +119,28 @@ std::size_t IrFunction::BlockOf(const std::string& label) const {
   return found == by_label_.end() ? 0 : found->second;
 }
 
+const std::string& IrFunction::LabelOf(std::size_t block) {
+  if (blocks_[block].label.empty()) {
+    blocks_[block].label = prefix_ + "entry";
+    for (const std::size_t to : blocks_[block].successors) ReplaceInPhis(to, block, block);
+  }
+  return blocks_[block].label;
+}
+
+void IrFunction::ReplaceUses(const std::string& value, const std::string& replacement) {
+  for (IrBlock& block : blocks_) {
+    for (IrPhi& phi : block.phis) {
+      for (auto& edge : phi.incoming) {
+        if (edge.first == value) edge.first = replacement;
+      }
+    }
+    for (std::size_t at = 0; (at = block.code.find(value, at)) != std::string::npos; ++at) {
+      if (FirstToken(std::string_view(block.code).substr(at)) == value)
+        block.code.replace(at, value.size(), replacement);
+    }
+  }
+}
+
 bool IrFunction::ForEachLoop(const LoopVisitor& visit) {
   // Each is the header of a loop, or the function's entry, with the other blocks.
   std::vector<std::pair<std::size_t, std::set<std::size_t>>> regions(1);
@@ -216,7 +238,7 @@ std::size_t IrFunction::SplitAtTerminator(std::size_t block) {
   Connect(rest);
   for (const std::size_t to : blocks_[rest].successors) ReplaceInPhis(to, block, rest);
   // No phi has the first block's number any longer, and new ones need a name for it.
-  if (blocks_[block].label.empty()) blocks_[block].label = prefix_ + "entry";
+  LabelOf(block);
   return rest;
 }
 

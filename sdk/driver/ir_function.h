@@ -63,6 +63,11 @@ class IrFunction {
   // Only the first block can lack a label, so an unknown one is its number.
   std::size_t BlockOf(const std::string& label) const;
 
+  // Gives the first block a name if it has none.
+  const std::string& LabelOf(std::size_t block);
+  // In all instructions and phis, apart from the value's definition as a phi.
+  void ReplaceUses(const std::string& value, const std::string& replacement);
+
   // Visits each loop before those inside it. Returns whether the search was complete.
   bool ForEachLoop(const LoopVisitor& visit);
 

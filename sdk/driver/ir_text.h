@@ -16,6 +16,10 @@ namespace backtab {
 // Removes the first line from `text`, and returns it without its end.
 inline std::string_view TakeTextLine(std::string_view& text) { return TakeUntil(text, '\n'); }
 
+inline bool Mentions(std::string_view text, std::string_view part) {
+  return text.find(part) != std::string_view::npos;
+}
+
 // The name, keyword, number, string or other character with which `text` begins.
 inline std::string_view FirstToken(std::string_view text) {
   const std::size_t sigil = text.starts_with('%') || text.starts_with('@') ? 1 : 0;
@@ -27,6 +31,13 @@ inline std::string_view FirstToken(std::string_view text) {
 // The name of an instruction's result, or "".
 inline std::string_view DefinedValue(std::string_view instruction) {
   return instruction.starts_with("  %") ? FirstToken(instruction.substr(2)) : "";
+}
+
+// A line of a function without its indentation and the name of its result, or "" for other lines.
+inline std::string_view InstructionOf(std::string_view line) {
+  if (!line.starts_with("  ")) return "";
+  const std::string_view value = DefinedValue(line);
+  return line.substr(std::min(value.empty() ? 2 : value.size() + 5, line.size()));
 }
 
 // Splits at the commas that are outside of brackets and quotes. It stops at a closing bracket that

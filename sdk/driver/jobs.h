@@ -6,6 +6,7 @@
 #ifndef BACKTAB_SDK_DRIVER_JOBS_H_
 #define BACKTAB_SDK_DRIVER_JOBS_H_
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,6 +15,10 @@ namespace backtab {
 
 // A program and its arguments.
 using Job = std::vector<std::string>;
+
+// Runs a job and returns its status. Its standard error goes to the file `messages`, if that is
+// not empty.
+using JobRunner = std::function<int(const Job& job, const std::string& messages)>;
 
 struct JobList {
   std::vector<Job> jobs;

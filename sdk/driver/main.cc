@@ -1,7 +1,7 @@
 // The compiler driver behind `backtab c++` and `backtab cc`: clang's command line in, WASI 0.2
 // components out. One program with two names; see command_line.h.
 //
-// A compile-only call runs clang (compile_steps.h). A link runs clang's jobs and wasm-ld into a
+// A compile-only call runs clang's jobs (compile_steps.h). A link runs those and wasm-ld into a
 // temporary core module, then the component encoder, which needs Node, unless component.h makes
 // that superfluous.
 
@@ -25,18 +25,18 @@
 #include "clang_arguments.h"
 #include "command_line.h"
 #include "common_initializers.h"
+#include "compile_job.h"
 #include "compile_steps.h"
 #include "component.h"
 #include "configuration.h"
-#include "coverage.h"
 #include "earlier_objects.h"
 #include "failing_calls.h"
 #include "header_cache.h"
 #include "input_order.h"
 #include "invalid_code.h"
-#include "ir_dumps.h"
 #include "jobs.h"
 #include "link_step.h"
+#include "lto_check.h"
 #include "narrow_long.h"
 #include "placement.h"
 #include "response_file.h"
@@ -89,7 +89,6 @@ class Driver {
     if (command.action == Action::kLink)
       command = ParseCommandLine(mode_, WithNeededLibraries(words, configuration_.prefix));
     switches_ = command.passes;
-    if (CountsEachRegion(command.arguments, switches_)) switches_.compiles_in_steps = true;
     if (command.warns_of_narrow_long) added_warnings_ = NarrowLongWarnings(command.arguments);
     caches_headers_ =
         configuration_.single_process.empty() &&
@@ -172,51 +171,52 @@ class Driver {
         [this](const Job& job, const std::string& messages) { return Run(Shorten(job), messages); };
   }
 
-  // Runs clang, or one of its jobs that compile.
-  int RunCompiler(Job job, const std::optional<CachedHeader>& header = std::nullopt) {
+  // Runs clang, or one of its jobs, where that generates no code.
+  int RunFrontEnd(Job job) {
     if (!MakeTemporary()) return Run(Shorten(job));
     if (job[1] != "-cc1" && WantsColors()) job.insert(job.begin() + 1, "-fcolor-diagnostics");
-    return RunWithNarrowLongWarnings(
-        job, added_warnings_, temporary_, [&](const Job& command, const auto& file) {
-          const int status =
-              header ? RunWithCachedHeader(*header, command, file, temporary_, PlainRunner())
-                     : Run(Shorten(command), file);
-          if (status == 0 || file.empty() || !AttemptMayCrash(temporary_)) return status;
-          Remove(file);
-          return 1;
-        });
+    return RunWithNarrowLongWarnings(job, added_warnings_, temporary_, PlainRunner());
   }
 
-  // The cache works on clang's jobs, but only clang's own driver writes the file of -MJ.
-  bool MayUseHeaderCache(const Attempt& attempt, const Job& clang) const {
-    return caches_headers_ && !attempt.is_c &&
-           std::ranges::none_of(clang, [](const auto& word) { return word.starts_with("-MJ"); }) &&
-           !CacheableLines(attempt.source, configuration_).empty();
+  int RunJob(Job job) {
+    // The assembler does not get the features that the compiler adds by itself.
+    if (job.size() > 1 && job[1] == "-cc1as") {
+      for (const char* feature : {"+exception-handling", "+tail-call"})
+        job.insert(job.begin() + 2, {"-target-feature", feature});
+    }
+    if (GeneratesNoCode(job))
+      return job.size() > 1 && job[1] == "-cc1" ? RunFrontEnd(job) : Run(Shorten(job));
+    std::optional<CachedHeader> header;
+    if (caches_headers_)
+      header = ProvideCachedHeader(job, configuration_, header_cache_, temporary_, PlainRunner());
+    const JobRunner run_step = [&](const Job& step, const std::string& file) {
+      return header ? RunWithCachedHeader(*header, step, file, temporary_, PlainRunner())
+                    : Run(Shorten(step), file);
+    };
+    return RunWithNarrowLongWarnings(
+        job, added_warnings_, temporary_, [&](const Job& command, const std::string& file) {
+          const std::optional<CompileJob> parts = ParseCompileJob(command);
+          if (!parts) {
+            return Fail("cannot tell what " + job[0] +
+                        " would generate; check -Xclang, or set up backtab with a tested LLVM");
+          }
+          const auto [status, messages] = CompileInSteps(*parts, switches_, temporary_, run_step);
+          if (file.empty() || !WriteFile(file, messages)) PrintError(messages);
+          return status;
+        });
   }
 
   int Compile(const CommandLine& command) {
     std::vector<std::string> clang = ClangArguments(mode_, configuration_, command, "", "", "");
-    const bool is_single_process = !configuration_.single_process.empty();
-    if ((is_single_process || std::ranges::count(clang, "-c") > 0) &&
-        std::ranges::count(clang, "-###") == 0 && command.has_input) {
+    const bool needs_jobs = command.may_generate_code || (!configuration_.single_process.empty() &&
+                                                          std::ranges::count(clang, "-###") == 0);
+    if (needs_jobs && command.has_input) {
       if (!MakeTemporary()) return Fail("cannot make a temporary directory");
-      const std::optional<Attempt> attempt =
-          AttemptWithoutJobs(command.arguments, mode_ == Mode::kCpp);
-      if (attempt && !is_single_process && !switches_.compiles_in_steps &&
-          !MayUseHeaderCache(*attempt, clang)) {
-        const int status = RunCompiler(CommandOfAttempt(*attempt, clang, temporary_));
-        if (FinishAttempt(*attempt, status, switches_, temporary_)) {
-          if (status == 0) NoteSource(attempt->object, attempt->source);
-          return Started(clang[0], status);
-        }
-        switches_.compiles_in_steps = true;
-        if (status == 0) clang.emplace_back("-w");
-      }
       std::vector<Job> jobs;
       const int status = ListJobs(std::move(clang), jobs);
       return status != 0 ? status : RunJobs(jobs);
     }
-    if (!added_warnings_.empty()) return Started(clang[0], RunCompiler(clang));
+    if (!added_warnings_.empty()) return Started(clang[0], RunFrontEnd(clang));
     clang = Shorten(std::move(clang));
     // A response file has to be removed afterwards.
     return Started(clang[0], temporary_.empty() ? Become(clang) : Run(clang));
@@ -241,9 +241,15 @@ class Driver {
     const bool keep_files = std::ranges::any_of(clang, [](const std::string& argument) {
       return argument.starts_with("-save-temps") || argument.starts_with("--save-temps");
     });
+    const std::string messages = temporary_ / "messages";
+    // clang writes this entry of a compilation database only when it does not list its jobs.
+    if (std::ranges::any_of(clang, [](const auto& word) { return word.starts_with("-MJ"); })) {
+      Job dry_run = clang;
+      dry_run.insert(dry_run.begin() + 1, "-fdriver-only");
+      Run(Shorten(dry_run), messages);
+    }
     clang.insert(clang.begin() + 1, "-###");
     if (WantsColors()) clang.insert(clang.begin() + 1, "-fcolor-diagnostics");
-    const std::string messages = temporary_ / "messages";
     const int status = Run(Shorten(clang), messages);
     JobList list = ParseJobs(ReadFile(messages).value_or(""), verbose_);
     PrintError(list.messages);
@@ -260,16 +266,7 @@ class Driver {
       int status = result;
       if (std::ranges::none_of(job, [&](const auto& file) { return missing.contains(file); })) {
         if (verbose_) PrintError(JobLine(job));
-        std::optional<CachedHeader> header;
-        if (caches_headers_) {
-          header =
-              ProvideCachedHeader(job, configuration_, header_cache_, temporary_, PlainRunner());
-        }
-        status = RunInSteps(job, switches_, temporary_, [&](const Job& step, const auto& file) {
-          if (!file.empty()) return Run(Shorten(step), file);
-          return Started(step[0],
-                         step[1] == "-cc1" ? RunCompiler(step, header) : Run(Shorten(step)));
-        });
+        status = Started(job[0], RunJob(job));
       }
       if (status == 0) {
         NoteSource(LinkerOption(job, "-o"), job.back());
@@ -439,6 +436,7 @@ class Driver {
     std::string problem = shared.Prepare(arguments);
     if (!problem.empty()) return Fail(problem);
     linked_files_ = InputFiles(arguments, Libraries());
+    if (HasBitcode(linked_files_)) lto_linker_.emplace(configuration_, temporary_, PlainRunner());
     const std::string messages = (temporary_ / "messages").string();
     int status = RunLinkerUntilComplete(arguments, messages);
     if (status != 0) {
@@ -499,31 +497,16 @@ class Driver {
   int RunLinker(std::vector<std::string> command, const std::string& messages) {
     command.insert(command.begin(), configuration_.linker);
     if (verbose_) PrintError(JobLine(command));
-    const int status = RunLinkerWithSafeLto(command, messages);
+    const auto link = [&] {
+      return lto_linker_ ? lto_linker_->Link(command, messages) : Run(Shorten(command), messages);
+    };
+    const int status = link();
     if (status == 0 ||
         !OnlyReplacesLibraryFunctions(ReadFile(messages).value_or(""), Libraries())) {
       return status;
     }
     command.emplace_back("--allow-multiple-definition");
-    return RunLinkerWithSafeLto(command, messages);
-  }
-
-  // Inlining across files can produce handlers that LLVM gets wrong, and the linker's IR cannot be
-  // edited. Each file's own IR has been checked, so the linker then does not optimize.
-  int RunLinkerWithSafeLto(std::vector<std::string> command, const std::string& messages) {
-    // A cached module would not be dumped.
-    std::erase_if(command,
-                  [](const std::string& word) { return word.starts_with("--thinlto-cache-dir="); });
-    if (!has_unsafe_lto_) {
-      std::vector<std::string> dumping = LinkerDumpOptions(temporary_);
-      dumping.insert(dumping.begin(), command.begin(), command.end());
-      const int status = Run(Shorten(dumping), messages);
-      for (std::string module; !has_unsafe_lto_ && !(module = TakeDump(temporary_)).empty();)
-        has_unsafe_lto_ = NeedsRepairedHandlers(module);
-      if (!has_unsafe_lto_) return status;
-    }
-    command.insert(command.end(), {"--lto-O0", "--lto-CGO2"});
-    return Run(Shorten(command), messages);
+    return link();
   }
 
   // llvm-strip cannot read components, and they have debug information only if linked with -g.
@@ -607,7 +590,7 @@ class Driver {
   // The driver does this in place of the linker; see stub_names.h.
   bool strips_names_ = false;
   std::vector<std::string> added_warnings_;
-  bool has_unsafe_lto_ = false;
+  std::optional<CheckedLinker> lto_linker_;
   // As in LinkInputs.
   std::vector<std::string> linked_files_;
   std::map<std::string, std::string> sources_;

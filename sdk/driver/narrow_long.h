@@ -10,7 +10,6 @@
 #include <string>
 #include <vector>
 
-#include "compile_steps.h"
 #include "jobs.h"
 
 namespace backtab {

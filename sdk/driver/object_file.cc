@@ -21,6 +21,23 @@ bool HasOwnName(const ObjectSymbol& symbol) {
           (symbol.flags & ObjectSymbol::kExplicitName) != 0);
 }
 
+class CustomSectionReader : ModuleReader {
+ public:
+  CustomSectionReader(std::string_view object, std::string_view name)
+      : ModuleReader(object), name_(name) {}
+
+  std::string_view Read() { return ReadModule() ? content_ : ""; }
+
+ private:
+  void ReadSection(const Section& section) override {
+    if (section.id == kCustom && content_.empty() && Text() == name_)
+      content_ = module_.substr(position_, section.end - position_);
+  }
+
+  std::string_view name_;
+  std::string_view content_;
+};
+
 class ObjectReader : ModuleReader {
  public:
   explicit ObjectReader(std::string_view object) : ModuleReader(object) {}
@@ -134,6 +151,10 @@ void AppendCustomSection(std::string& object, std::string_view name, std::string
   AppendText(section, name);
   object += static_cast<char>(kCustom);
   AppendText(object, section.append(content));
+}
+
+std::string_view CustomSectionOf(std::string_view object, std::string_view name) {
+  return CustomSectionReader(object, name).Read();
 }
 
 std::optional<ObjectFile> ReadObject(std::string_view object) {

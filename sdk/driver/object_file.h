@@ -53,6 +53,9 @@ inline bool IsBitcode(std::string_view object) { return object.starts_with("BC\x
 
 void AppendCustomSection(std::string& object, std::string_view name, std::string_view content);
 
+// The content of the first custom section of that name, or "".
+std::string_view CustomSectionOf(std::string_view object, std::string_view name);
+
 // Returns nothing for anything but a relocatable WebAssembly object.
 std::optional<ObjectFile> ReadObject(std::string_view object);
 

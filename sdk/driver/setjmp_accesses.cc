@@ -20,10 +20,6 @@ define internal void @backtab_check_before_store(ptr %p) noinline {
 }
 )";
 
-bool Mentions(std::string_view text, std::string_view part) {
-  return text.find(part) != std::string_view::npos;
-}
-
 // The line to put before an instruction, if any. `variables` collects the function's own.
 std::string ProbeFor(std::string_view line, std::set<std::string_view>& variables) {
   if (Mentions(line, " = alloca ")) variables.insert(line.substr(2, line.find(" = ") - 2));
@@ -45,7 +41,7 @@ std::string ProbeFor(std::string_view line, std::set<std::string_view>& variable
 }  // namespace
 
 bool HasSetjmpAndHandlers(std::string_view module) {
-  return Mentions(module, "@setjmp(") &&
+  return Mentions(module, "@setjmp(") && !Mentions(module, "@backtab_check_before_") &&
          (Mentions(module, "@sigaction(") || Mentions(module, "@signal("));
 }
 

@@ -11,7 +11,7 @@
 
 namespace backtab {
 
-// Whether LLVM's textual IR calls setjmp, and installs signal handlers.
+// Whether LLVM's textual IR calls setjmp, installs signal handlers, and has no probes yet.
 bool HasSetjmpAndHandlers(std::string_view module);
 
 // `module` must be optimized already, because inlining adds accesses.

@@ -17,6 +17,9 @@ bool HasSetjmpAndCleanups(std::string_view module);
 // `module` must be optimized already, because inlining adds cleanups.
 std::string WithJumpsPastCleanups(std::string_view module);
 
+// Whether lowered IR still lacks that edit.
+bool HasCleanupThatStopsJumps(std::string_view module);
+
 }  // namespace backtab
 
 #endif  // BACKTAB_SDK_DRIVER_SETJMP_CLEANUPS_H_

@@ -149,8 +149,6 @@ std::string_view SyscallAnswer(std::string_view line) {
   return digits == "000000" ? "" : digits;
 }
 
-}  // namespace
-
 bool PassesPointerToSyscall(std::string_view module) {
   return std::ranges::any_of(SyscallLines(module), [](std::string_view line) {
     return std::ranges::any_of(SyscallOperands(line), [](std::string_view operand) {
@@ -158,6 +156,8 @@ bool PassesPointerToSyscall(std::string_view module) {
     });
   });
 }
+
+}  // namespace
 
 std::string WithSyscallTypes(std::string module, const Job& front_end, const std::string& directory,
                              const JobRunner& run) {

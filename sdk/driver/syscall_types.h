@@ -10,14 +10,10 @@
 #define BACKTAB_SDK_DRIVER_SYSCALL_TYPES_H_
 
 #include <string>
-#include <string_view>
 
-#include "compile_steps.h"
 #include "jobs.h"
 
 namespace backtab {
-
-bool PassesPointerToSyscall(std::string_view module);
 
 // Edits the `module` that the job `front_end` has written. It stays as it is if the source is not
 // C, or cannot be read again.

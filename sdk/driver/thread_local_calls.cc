@@ -41,20 +41,6 @@ bool IsCallWithoutPad(std::string_view line) {
 
 }  // namespace
 
-bool HandlerHasTrappingCall(std::string_view module) {
-  bool is_found = false;
-  WithEditedFunctions(module, " = catchpad ", [&](IrFunction& function) {
-    const std::vector<std::string> pads = PadsOfBlocks(function.blocks());
-    for (std::size_t i = 0; i < pads.size(); ++i) {
-      if (!pads[i].starts_with('%')) continue;
-      for (std::string_view text = function.blocks()[i].code; !text.empty() && !is_found;)
-        is_found = IsCallWithoutPad(TakeTextLine(text));
-    }
-    return false;
-  });
-  return is_found;
-}
-
 std::string WithThreadLocalCallsInHandlers(std::string_view module) {
   return WithEditedFunctions(module, "_ZTW", [](IrFunction& function) {
     std::vector<IrBlock>& blocks = function.blocks();

@@ -11,12 +11,6 @@
 
 namespace backtab {
 
-// The intrinsic that every module with such a wrapper declares.
-inline constexpr std::string_view kThreadLocalAddress = "llvm.threadlocal.address.p0";
-
-// Whether textual IR has such a call, or what the optimizer has inlined in its place.
-bool HandlerHasTrappingCall(std::string_view module);
-
 // `module` is the front end's textual IR.
 std::string WithThreadLocalCallsInHandlers(std::string_view module);
 

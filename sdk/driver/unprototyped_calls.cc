@@ -10,7 +10,6 @@
 
 #include "../rewrite/call_records.h"
 #include "ir_text.h"
-#include "object_file.h"
 
 namespace backtab {
 namespace {
@@ -138,20 +137,6 @@ std::string WithThunks(std::string_view module, const ModuleCalls& calls) {
   }
   for (const std::string& thunk : thunks) result += thunk;
   return result;
-}
-
-bool MayDefineVariadicFunction(std::string_view source, std::string_view object) {
-  if (source.find("va_start") == std::string_view::npos) return false;
-  const std::optional<ObjectFile> file = ReadObject(object);
-  if (!file) return true;
-  return std::ranges::any_of(file->symbols, [source](const ObjectSymbol& symbol) {
-    if (!symbol.IsDefinition() || symbol.name.starts_with("_Z")) return false;
-    for (std::size_t at = 0; (at = source.find(symbol.name, at)) != std::string_view::npos; ++at) {
-      const std::string_view head = source.substr(at, source.find_first_of("{;", at) - at);
-      if (head.find("...") != std::string_view::npos) return true;
-    }
-    return false;
-  });
 }
 
 }  // namespace backtab

@@ -26,9 +26,6 @@ ModuleCalls FindCalls(std::string_view module);
 
 std::string WithThunks(std::string_view module, const ModuleCalls& calls);
 
-// Whether C++ `source`, which was compiled to `object`, may define a variadic function for C.
-bool MayDefineVariadicFunction(std::string_view source, std::string_view object);
-
 }  // namespace backtab
 
 #endif  // BACKTAB_SDK_DRIVER_UNPROTOTYPED_CALLS_H_

@@ -18,8 +18,6 @@ enum class PreemptedLoops : std::uint8_t { kNone, kDefault, kAll };
 struct PassSwitches {
   // Whether a link fails if it cannot include a function that is only called with another type.
   bool needs_mismatched_functions = false;
-  // Saves the compiler its first attempt; see driver/compile_steps.h.
-  bool compiles_in_steps = false;
   bool function_casts = true;
   // Unless it is given, the driver looks for such a collector (collectors.h).
   std::optional<bool> conservative_gc;

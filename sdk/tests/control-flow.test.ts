@@ -1,4 +1,4 @@
-/** Generated functions with coroutines, loops, guards and handlers, compared with g++. */
+/** Generated functions with coroutines, setjmp, loops, guards and handlers, compared with g++. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,13 @@
-/** Generates C++ with coroutines, loops, guards and handlers, for programs/control_flow/support.h. */
+/** Generates C++ with coroutines, setjmp, loops, guards and handlers, for programs/control_flow/support.h. */
 import { Random } from '../../shim/src/disk/testing/random.ts';
 
 /** The driver decides for a whole file how to compile it, and decides differently for each of these. */
-export const kinds = ['coroutines', 'coroutines with nested handlers', 'functions'] as const;
+export const kinds = [
+  'coroutines',
+  'coroutines with nested handlers',
+  'functions',
+  'functions with setjmp',
+] as const;
 type Kind = (typeof kinds)[number];
 
 /** Where a statement stands. */
@@ -10,17 +15,21 @@ interface Place {
   readonly depth: number;
   readonly mayTry: boolean;
   readonly isInHandler: boolean;
+  /** The buffers of the enclosing calls of setjmp. */
+  readonly targets: readonly string[];
 }
 
 /** A function that depends only on its kind and seed. */
 function definition(kind: Kind, seed: number): string {
   const random = new Random(seed);
-  const isCoroutine = kind !== 'functions';
+  const isCoroutine = kind.startsWith('coroutines');
   const leave = `${isCoroutine ? 'co_return' : 'return'} a + unsigned(b >> 3) + unsigned(c) + *p;`;
   let events = 0;
   const event = (): number => ++events;
 
-  const value = ({ isInHandler }: Place): string => {
+  const value = ({ isInHandler, targets }: Place): string => {
+    if (targets.length > 0 && random.below(2) > 0)
+      return `WorkOrJump(${event()} + a, ${random.pick(targets)})`;
     const awaited = ['Child(#)', 'VisibleChild(#)', 'Sleep{#}', 'MaybeSleep{#}'];
     const form =
       isCoroutine && !isInHandler && random.below(4) > 0
@@ -37,7 +46,8 @@ function definition(kind: Kind, seed: number): string {
     random
       .pick([['Busy& e'], ['Busy e', 'const Broken& e'], ['...'], ['Broken& e', '...']])
       .map((type) => {
-        const body = random.below(2) > 0 ? block({ ...place, isInHandler: true }) : '';
+        // A jump out of a handler would leave its exception caught.
+        const body = random.below(2) > 0 ? block({ ...place, isInHandler: true, targets: [] }) : '';
         return `catch (${type}) { a += ${type === '...' ? event() : 'e.code'}; ${body} }`;
       })
       .join(' ');
@@ -50,6 +60,15 @@ function definition(kind: Kind, seed: number): string {
     const forms = ['for (int i = 0; i < 3; ++i) { # }', 'do { # } while (Chance());'];
     return random.pick(forms).replace('#', block(place));
   };
+  // After a jump, only the variables that have not changed since setjmp have a defined value.
+  const jumpTarget = (outer: Place): string => {
+    if (outer.isInHandler) return work(outer);
+    const [buffer, kept] = [`target${event()}`, `kept${event()}`];
+    const place = { ...outer, targets: [...outer.targets, buffer] };
+    const restore = `a = s[0] = s[1] = s[2] = ${kept}, b = c = 1, p = s;`;
+    return `{ const unsigned ${kept} = a * 5 + 1; jmp_buf ${buffer};
+if (setjmp(${buffer}) == 0) { ${block(place)} ${work(place)} } else { ${restore} } }`;
+  };
   const simple = [
     work,
     (): string => `${random.pick(['Guard', 'CatchingGuard'])} g${event()}{a};`,
@@ -60,6 +79,7 @@ function definition(kind: Kind, seed: number): string {
     },
   ];
   const nested = [
+    ...(kind === 'functions with setjmp' ? [jumpTarget, jumpTarget, jumpTarget] : []),
     attempt,
     attempt,
     attempt,
@@ -78,7 +98,7 @@ function definition(kind: Kind, seed: number): string {
 
   return `${isCoroutine ? 'Task' : 'unsigned'} Body${seed}() {
 unsigned a = Chance(), s[3] = {}, *p = s; unsigned long long b = a; double c = 1;
-for (int round = 0; round < 3; ++round) { { ${block({ depth: 0, mayTry: true, isInHandler: false })} } next:; }
+for (int round = 0; round < 3; ++round) { { ${block({ depth: 0, mayTry: true, isInHandler: false, targets: [] })} } next:; }
 ${leave}
 }
 unsigned Seed${seed}() { return ${isCoroutine ? 'Run' : ''}(Body${seed}()); }

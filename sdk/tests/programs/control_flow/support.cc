@@ -32,6 +32,11 @@ unsigned Work(unsigned event) {
   return event + outcome;
 }
 
+unsigned WorkOrJump(unsigned event, jmp_buf target) {
+  if (Below(4) == 0) longjmp(target, 1);
+  return Work(event);
+}
+
 unsigned Run(Task task) {
   for (ready = task.handle; !task.handle.done(); ready.resume()) {
     if (Below(30) == 0) return 0;

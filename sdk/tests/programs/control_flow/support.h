@@ -1,4 +1,6 @@
 // What generated functions use. Each adds what it does to a trace.
+#include <setjmp.h>
+
 #include <coroutine>
 #include <exception>
 
@@ -13,6 +15,8 @@ void Trace(unsigned long long event);
 bool Chance() noexcept;
 // Throws Busy or Broken now and then.
 unsigned Work(unsigned event);
+// Now and then jumps instead.
+unsigned WorkOrJump(unsigned event, jmp_buf target);
 // The coroutine that the event loop resumes next.
 extern std::coroutine_handle<> ready;
 
