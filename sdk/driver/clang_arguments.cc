@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <utility>
 
 #include "../rewrite/access_points.h"
 
@@ -14,6 +15,15 @@ constexpr const char kStackSize[] = "8388624";
 
 void Append(std::vector<std::string>& list, std::initializer_list<std::string> items) {
   list.insert(list.end(), items);
+}
+
+// LLVM's own options, without `-mllvm`, for all that generates code from IR alone.
+std::vector<std::string> LlvmOptions(const Configuration& configuration) {
+  std::vector<std::string> options = {"-wasm-enable-eh"};
+  for (std::size_t i = 1; i < configuration.flags.size(); ++i) {
+    if (configuration.flags[i - 1] == "-mllvm") options.push_back(configuration.flags[i]);
+  }
+  return options;
 }
 
 void AppendCompileOptions(const Configuration& configuration, const CommandLine& command,
@@ -149,12 +159,16 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
 
 }  // namespace
 
-std::vector<std::string> LlvmOptions(const Configuration& configuration) {
-  std::vector<std::string> options = {"-wasm-enable-eh"};
-  for (std::size_t i = 1; i < configuration.flags.size(); ++i) {
-    if (configuration.flags[i - 1] == "-mllvm") options.push_back(configuration.flags[i]);
-  }
-  return options;
+CompileJob JobForIr(const Configuration& configuration, std::string input, std::string output) {
+  CompileJob job = {.clang = configuration.clang,
+                    .action = "-emit-obj",
+                    .options = {"-triple", "wasm32-unknown-wasip2", "-O2", "-w", "-vectorize-loops",
+                                "-mrelocation-model", "static", "-exception-model=wasm"},
+                    .language = "ir",
+                    .input = std::move(input),
+                    .output = std::move(output)};
+  for (const std::string& option : LlvmOptions(configuration)) job.Add({"-mllvm", option});
+  return job;
 }
 
 std::vector<std::string> ClangArguments(Mode mode, const Configuration& configuration,

@@ -7,12 +7,13 @@
 #include <vector>
 
 #include "command_line.h"
+#include "compile_job.h"
 #include "configuration.h"
 
 namespace backtab {
 
-// LLVM's own options, without `-mllvm`, for all that optimizes or generates code from IR alone.
-std::vector<std::string> LlvmOptions(const Configuration& configuration);
+// A job that compiles a file of IR to an object, with the options of link-time optimization.
+CompileJob JobForIr(const Configuration& configuration, std::string input, std::string output);
 
 // The whole command, clang's path first. For a link, `core_module` is where the core module goes
 // and `link_map` where the linker lists what went into it; both are unused otherwise.

@@ -63,7 +63,7 @@ constexpr std::array<std::string_view, 21> kNoLink = {
 };
 
 // Options after which it generates no code either.
-constexpr std::array<std::string_view, 7> kNoCode = {"-E",   "-M",   "-MM",    "-fsyntax-only",
+constexpr std::array<std::string_view, 7> kNoCode = {"-E",   "-M",   "-MM",   "-fsyntax-only",
                                                      "-###", "-cc1", "-cc1as"};
 
 // Options that choose how native programs are loaded. They change nothing and are dropped.

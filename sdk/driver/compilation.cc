@@ -74,7 +74,8 @@ CompileJob Compilation::NextStep() const {
   }
   for (const char* prefix : {"-discard-value-names", "-ftime-trace=", "-Werror"}) step.Drop(prefix);
   std::erase(step.options, "-v");
-  step.Add({"-Wno-unknown-warning-option"});
+  // The places of the second kind refer to a source that this step has not read.
+  step.Add({"-Wno-unknown-warning-option", "-Wno-attribute-warning"});
   if (stage_ >= Stage::kOptimized) step.Add({"-disable-llvm-passes"});
   if (stage_ > Stage::kOptimized) step.Add({"-mllvm", "-start-" + PlaceInBackEnd(stage_)});
   return step;

@@ -13,12 +13,28 @@ bool IsActionWithCode(std::string_view word) {
 
 // An action that the user adds with -Xclang replaces the job's own.
 bool IsActionWithoutCode(std::string_view word) {
-  constexpr auto kActions = std::to_array<std::string_view>(
-      {"-E", "-Eonly", "-fsyntax-only", "-analyze", "-emit-pch", "-verify-pch", "-emit-module",
-       "-emit-module-interface", "-emit-reduced-module-interface", "-emit-header-unit",
-       "-module-file-info", "-emit-interface-stubs", "-extract-api", "-ast-dump", "-ast-dump-all",
-       "-ast-print", "-ast-list", "-dump-tokens", "-dump-raw-tokens", "-templight-dump", "-plugin",
-       "-print-supported-cpus"});
+  constexpr auto kActions = std::to_array<std::string_view>({"-E",
+                                                             "-Eonly",
+                                                             "-fsyntax-only",
+                                                             "-analyze",
+                                                             "-emit-pch",
+                                                             "-verify-pch",
+                                                             "-emit-module",
+                                                             "-emit-module-interface",
+                                                             "-emit-reduced-module-interface",
+                                                             "-emit-header-unit",
+                                                             "-module-file-info",
+                                                             "-emit-interface-stubs",
+                                                             "-extract-api",
+                                                             "-ast-dump",
+                                                             "-ast-dump-all",
+                                                             "-ast-print",
+                                                             "-ast-list",
+                                                             "-dump-tokens",
+                                                             "-dump-raw-tokens",
+                                                             "-templight-dump",
+                                                             "-plugin",
+                                                             "-print-supported-cpus"});
   return std::ranges::count(kActions, word.substr(0, word.find('='))) > 0;
 }
 

@@ -24,6 +24,8 @@
 #include "tail_call_arguments.h"
 #include "thread_local_calls.h"
 #include "unprototyped_calls.h"
+#include "vector_selection.h"
+#include "wrapping_indexes.h"
 
 namespace backtab {
 namespace {
@@ -31,8 +33,9 @@ namespace {
 // Marks a module with edits that link-time optimization would undo. It survives in bitcode.
 constexpr std::string_view kWithoutLto = "!backtab.without_lto = !{}\n";
 
-std::string WithRepairedHandlers(std::string_view module) {
-  return WithSafeHandlerPhis(WithoutLoopsEnteredByHandlers(module));
+// Repairs of what the optimizer may or may not produce. Most modules stay the same.
+std::string WithRepairedLowering(std::string_view module) {
+  return WithSafeVectorOperations(WithSafeHandlerPhis(WithoutLoopsEnteredByHandlers(module)));
 }
 
 std::string WithRepairedFrontEnd(std::string module, const CompileJob& job) {
@@ -61,7 +64,7 @@ struct LateEdit {
   std::string (*apply)(std::string_view module);
 };
 
-// The edits that the unoptimized `module` can need, apart from those of handlers. Each rules out
+// The edits that the unoptimized `module` can need, apart from those repairs. Each rules out
 // link-time optimization.
 std::vector<LateEdit> LateEdits(std::string_view module, const CompileJob& job,
                                 const PassSwitches& switches) {
@@ -96,14 +99,15 @@ class BackEnd {
  public:
   BackEnd(Compilation& unit, const PassSwitches& switches, bool may_be_large)
       : edits_(LateEdits(unit.module(), unit.job(), switches)),
-        has_handlers_(Mentions(unit.module(), " = catchswitch ") ||
-                      Mentions(unit.module(), "@setjmp(")),
+        may_need_repair_(Mentions(unit.module(), " = catchswitch ") ||
+                         Mentions(unit.module(), "@setjmp(") ||
+                         MayGetWrongVectorInstructions(unit.module())),
         may_be_large_(may_be_large) {
     const CompileJob& job = unit.job();
-    // Nothing else changes the control flow of such a source before it is lowered.
+    // No pass adds to such a source what would need a repair.
     const bool stays_unchanged = !job.Optimizes() && job.language != "ir" && edits_.empty() &&
                                  !Mentions(unit.module(), "@setjmp(");
-    handlers_stage_ = stays_unchanged ? Stage::kUnoptimized : Stage::kLowered;
+    repair_stage_ = stays_unchanged ? Stage::kUnoptimized : Stage::kLowered;
   }
 
   void Run(Compilation& unit) const {
@@ -127,8 +131,8 @@ class BackEnd {
     for (const LateEdit& edit : edits_) {
       if (edit.stage == stage) Apply(unit, edit);
     }
-    if (stage == Stage::kLowered && has_handlers_)
-      Apply(unit, {handlers_stage_, WithRepairedHandlers});
+    if (stage == Stage::kLowered && may_need_repair_)
+      Apply(unit, {repair_stage_, WithRepairedLowering});
   }
 
   // The linker cannot edit IR, but it can do without optimizing (lto_check.h). So bitcode must be
@@ -137,7 +141,7 @@ class BackEnd {
     if (!edits_.empty() || Mentions(unit.module(), kWithoutLto)) return false;
     Compilation bitcode = unit;
     bitcode.Finish();
-    if (has_handlers_ && bitcode.status() == 0 && IsFile(unit.job().output)) {
+    if (may_need_repair_ && bitcode.status() == 0 && IsFile(unit.job().output)) {
       Compilation check = unit.OfOptimizedIr(unit.job().output);
       check.RunUntil(Stage::kLowered);
       if (check.status() != 0 || NeedsRepair(check.module())) return false;
@@ -161,9 +165,9 @@ class BackEnd {
   }
 
   std::vector<LateEdit> edits_;
-  bool has_handlers_;
+  bool may_need_repair_;
   bool may_be_large_;
-  Stage handlers_stage_;
+  Stage repair_stage_;
 };
 
 // If LLVM splits an optimized coroutine, it can write IR that it refuses to read. The coroutines
@@ -184,11 +188,12 @@ void RunWithCoroutines(const BackEnd& back_end, Compilation& unit) {
 CompileResult ReportOf(Compilation& unit, CompileJob job, const std::string& directory,
                        const JobRunner& run) {
   CompileResult steps = {unit.status(), unit.input_messages() + unit.later_messages()};
-  const bool writes_report =
+  const bool has_more_to_say =
       steps.status == 0 &&
-      std::ranges::any_of(std::array{"-ftime-trace=", "-opt-record-file", "-stack-usage-file"},
-                          [&](const char* option) { return job.HasPrefix(option); });
-  if ((unit.later_messages().empty() && !writes_report) || IsStream(job.input) ||
+      (Mentions(unit.module(), R"("dontcall-warn")") ||
+       std::ranges::any_of(std::array{"-ftime-trace=", "-opt-record-file", "-stack-usage-file"},
+                           [&](const char* option) { return job.HasPrefix(option); }));
+  if ((unit.later_messages().empty() && !has_more_to_say) || IsStream(job.input) ||
       !IsFile(job.input)) {
     return steps;
   }
@@ -219,6 +224,7 @@ CompileResult CompileInSteps(CompileJob job, const PassSwitches& switches,
     module = WithSyscallTypes(std::move(module), front_end, directory, run);
     if (counts_regions) module = WithCountersForFlags(module);
     module = WithRepairedFrontEnd(std::move(module), job);
+    if (job.Optimizes()) module = WithScalarWrappingLoops(module);
     if (FindSanitizers(job.options).address) module = WithSanitizerEdits(module, job);
     if (may_be_large && MayBeHugeScanner(ReadFile(job.input).value_or("")))
       module = WithUnoptimizedScanners(module);
@@ -240,7 +246,7 @@ CompileResult CompileInSteps(CompileJob job, const PassSwitches& switches,
 }
 
 bool NeedsRepair(std::string_view module) {
-  return HasCleanupThatStopsJumps(module) || WithRepairedHandlers(module) != module ||
+  return HasCleanupThatStopsJumps(module) || WithRepairedLowering(module) != module ||
          (HasTailCallFeature(module) && WithSafeTailCallArguments(module) != module);
 }
 

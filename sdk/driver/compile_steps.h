@@ -6,10 +6,11 @@
 //                 unprototyped_calls.h  calls without a prototype, and variadic functions
 //                 common_symbols.h      -fcommon
 //                 thread_local_calls.h  thread_local variables in handlers
+//                 wrapping_indexes.h    loops that the vectorizer gets wrong
 //                 coroutines.h, forced_inlining.h, sanitizers.h, large_functions.h
 //   optimized     setjmp_cleanups.h, setjmp_accesses.h, coroutines.h, sanitizers.h
 //   expanded      single_entry_loops.h  very large functions
-//   lowered       tail_call_arguments.h, handler_loops.h, handler_phis.h
+//   lowered       tail_call_arguments.h, handler_loops.h, handler_phis.h, vector_selection.h
 //
 // clang stops at a later stage only if the unoptimized IR has the kind of code that is edited
 // there, such as any `catch`.

@@ -21,9 +21,9 @@ class HandlerPhis {
   explicit HandlerPhis(IrFunction& function)
       : function_(function),
         blocks_(function.blocks()),
-        calls_setjmp_(std::ranges::any_of(
-            blocks_, [](const IrBlock& block) { return Mentions(block.code, "@__wasm_setjmp("); })) {
-  }
+        calls_setjmp_(std::ranges::any_of(blocks_, [](const IrBlock& block) {
+          return Mentions(block.code, "@__wasm_setjmp(");
+        })) {}
 
   // Returns whether the function has changed.
   bool Repair() {

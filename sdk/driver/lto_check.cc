@@ -11,6 +11,7 @@
 #include "object_file.h"
 #include "placement.h"
 #include "system.h"
+#include "vector_selection.h"
 
 namespace backtab {
 namespace {
@@ -21,7 +22,8 @@ constexpr std::string_view kUnseen =
 
 std::string SourceNameInIr(std::string_view module) {
   constexpr std::string_view kStart = "\nsource_filename = \"";
-  module.remove_prefix(std::min(module.find(kStart), module.size() - kStart.size()) + kStart.size());
+  module.remove_prefix(std::min(module.find(kStart), module.size() - kStart.size()) +
+                       kStart.size());
   const std::string_view name = TakeUntil(module, '"');
   // Full link-time optimization has merged all files under this name.
   return name == "ld-temp.o" ? "a file" : std::string(name);
@@ -42,9 +44,9 @@ int CheckedLinker::Link(Job command, const std::string& messages) {
   // A cached object would not be kept.
   std::erase_if(command, [](const auto& word) { return word.starts_with("--thinlto-cache-dir="); });
   // The empty module makes sure of an object, even if no member of an archive is needed.
-  command.insert(command.end(), {configuration_.runtime + "/mark.bc", "-mllvm",
-                                 "-lto-embed-bitcode=optimized",
-                                 "--lto-obj-path=" + directory_ + "/lto/object"});
+  command.insert(command.end(),
+                 {configuration_.runtime + "/mark.bc", "-mllvm", "-lto-embed-bitcode=optimized",
+                  "--lto-obj-path=" + directory_ + "/lto/object"});
   for (;; optimizes_ = false) {
     if (!optimizes_) command.insert(command.end(), {"--lto-O0", "--lto-CGO2"});
     Remove(directory_ + "/lto");
@@ -74,19 +76,19 @@ std::string CheckedLinker::FindProblem() {
 }
 
 std::string CheckedLinker::ProblemOfObject(std::string_view object) {
-  const std::string bitcode(CustomSectionOf(object, ".llvmbc"));
-  if (!IsBitcode(bitcode)) return std::string(kUnseen);
+  const std::string_view section = CustomSectionOf(object, ".llvmbc");
+  if (!IsBitcode(section)) return std::string(kUnseen);
+  const std::string bitcode(section);
   // Bitcode has the names of its functions as plain text, and an object those of its features.
-  const bool may_need_repair = Mentions(bitcode, "llvm.wasm.") || Mentions(bitcode, "setjmp") ||
-                               Mentions(CustomSectionOf(object, "target_features"), "tail-call");
+  const bool may_need_repair =
+      Mentions(bitcode, "llvm.wasm.") || Mentions(bitcode, "setjmp") ||
+      Mentions(CustomSectionOf(object, "target_features"), "tail-call") ||
+      MayHaveWrongVectorInstructions(object.substr(0, section.data() - object.data()));
   if (!may_need_repair || good_modules_.contains(bitcode)) return "";
   const std::string path = directory_ + "/linked.bc";
   if (!WriteFile(path, bitcode)) return "cannot write " + path;
-  CompileJob job;
-  job.clang = configuration_.clang;
-  job.options = {"-triple", "wasm32-unknown-wasip2", "-O2", "-exception-model=wasm"};
-  for (const std::string& option : LlvmOptions(configuration_)) job.Add({"-mllvm", option});
-  Compilation unit = Compilation(job, directory_, run_).OfOptimizedIr(path);
+  Compilation unit =
+      Compilation(JobForIr(configuration_, path, ""), directory_, run_).OfOptimizedIr(path);
   unit.RunUntil(Stage::kLowered);
   if (unit.status() != 0) return std::string(kUnseen);
   if (NeedsRepair(unit.module())) {

@@ -242,18 +242,17 @@ class Driver {
       return argument.starts_with("-save-temps") || argument.starts_with("--save-temps");
     });
     const std::string messages = temporary_ / "messages";
-    // clang writes this entry of a compilation database only when it does not list its jobs.
-    if (std::ranges::any_of(clang, [](const auto& word) { return word.starts_with("-MJ"); })) {
-      Job dry_run = clang;
-      dry_run.insert(dry_run.begin() + 1, "-fdriver-only");
-      Run(Shorten(dry_run), messages);
-    }
     clang.insert(clang.begin() + 1, "-###");
     if (WantsColors()) clang.insert(clang.begin() + 1, "-fcolor-diagnostics");
     const int status = Run(Shorten(clang), messages);
     JobList list = ParseJobs(ReadFile(messages).value_or(""), verbose_);
     PrintError(list.messages);
     jobs = std::move(list.jobs);
+    // clang writes this entry of a compilation database only when it does not list its jobs.
+    if (std::ranges::any_of(clang, [](const auto& word) { return word.starts_with("-MJ"); })) {
+      std::ranges::replace(clang, std::string("-###"), "-fdriver-only");
+      Run(Shorten(clang), messages);
+    }
     if (!keep_files) MoveIntermediateFiles(jobs, temporary_);
     return Started(clang[0], status);
   }

@@ -13,6 +13,8 @@
 #include <utility>
 
 #include "bitcode_symbols.h"
+#include "clang_arguments.h"
+#include "compile_steps.h"
 #include "jobs.h"
 #include "link_step.h"
 #include "object_file.h"
@@ -303,12 +305,11 @@ class SharedArchiveEditor {
     std::string& object = compiled_[member.content];
     if (!object.empty()) return object;
     const std::string path = directory_ + "/member";
-    std::vector<std::string> command = configuration_.flags;
-    command.insert(command.begin(), configuration_.clang);
-    command.insert(command.end(),
-                   {"-w", "-O2", "-fwasm-exceptions", "-c", "-x", "ir", path, "-o", path + ".o"});
-    if (!WriteFile(path, member.content) || Run(command) != 0)
+    if (!WriteFile(path, member.content) ||
+        CompileInSteps(JobForIr(configuration_, path, path + ".o"), {}, directory_, Run).status !=
+            0) {
       problem_ = "cannot compile " + member.name + "; build its library without -flto";
+    }
     object = ReadFile(path + ".o").value_or("");
     return object;
   }

@@ -75,11 +75,18 @@ std::string CallWithArgumentsInPlace(std::string_view call, std::string_view def
     list += "ptr " + place;
   }
   const std::string_view callee = FunctionBeforeOperands(call);
-  std::string head(call.data(), callee.data());
-  head.erase(head.find("musttail call "), std::string_view("must").size());
+  const std::string head(call.data(), callee.data());
   return reads + writes + "  " + prefix + R"( = call ptr asm "", "=r,0"(ptr )" +
          std::string(callee) + ")\n" + head + prefix + "(" + list +
          std::string(AfterPart(call, arguments.back()));
+}
+
+// `musttail` needs the same attributes as the caller has. In a definition, they change no code.
+void RemoveByValue(std::string& text, std::size_t line) {
+  for (std::size_t at = 0; (at = text.find(kByValue, line)) < text.find('\n', line);) {
+    const std::string_view rest = std::string_view(text).substr(at + kByValue.size());
+    text.erase(at, kByValue.size() + SplitOperands(rest).front().size() + 1);
+  }
 }
 
 }  // namespace
@@ -90,14 +97,20 @@ bool HasTailCallFeature(std::string_view module) { return Mentions(module, "+tai
 std::string WithSafeTailCallArguments(std::string_view module) {
   std::string result;
   std::string_view definition;
+  std::size_t definition_in_result = 0;
+  std::size_t calls = 0;
   while (!module.empty()) {
     const std::string_view line = TakeTextLine(module);
-    if (line.starts_with("define ")) definition = line;
+    if (line.starts_with("define ")) {
+      definition = line;
+      definition_in_result = result.size();
+    }
     const std::string_view instruction = InstructionOf(line);
     if (instruction.starts_with("tail call ") && Mentions(line, kByValue)) {
       result.append(line.data(), instruction.data()).append(instruction.substr(5));
     } else if (instruction.starts_with("musttail call ") && Mentions(line, kByValue)) {
-      const std::string prefix = std::string(kAddedName) + "tail" + std::to_string(result.size());
+      const std::string prefix = std::string(kAddedName) + "tail" + std::to_string(calls++);
+      RemoveByValue(result, definition_in_result);
       result += CallWithArgumentsInPlace(line, definition, prefix);
     } else {
       result += line;

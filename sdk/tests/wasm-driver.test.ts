@@ -52,11 +52,11 @@ test('the driver as a module links the same bytes as the native one', longOnly, 
   };
   await runOk(drivers.cxx, compile);
   const object = readFileSync(path('b.o'));
-  assert.equal(stepsWithCache(), '-emit-pch -emit-obj -include-pch');
-  assert.equal(stepsWithCache(), '-emit-obj -include-pch');
+  assert.equal(stepsWithCache(), '-emit-pch -emit-llvm -include-pch -emit-obj');
+  assert.equal(stepsWithCache(), '-emit-llvm -include-pch -emit-obj');
   assert.ok(readFileSync(path('b.o')).equals(object));
   writeFileSync(path('features.h'), '#include_next <features.h>\n');
-  assert.equal(stepsWithCache(), '-emit-pch -emit-obj');
+  assert.equal(stepsWithCache(), '-emit-pch -emit-llvm -emit-obj');
 
   let printed = '';
   const print = (_: number, text: Uint8Array) => (printed += Buffer.from(text).toString());

@@ -1,0 +1,200 @@
+/** Each way from a source to a program gets the driver's repairs, or fails with an error. */
+import assert from 'node:assert/strict';
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { assumption } from '../../tests/support/assumption.ts';
+import {
+  drivers,
+  root,
+  run,
+  runOk,
+  runProgram,
+  temporaryDirectory,
+} from '../../tests/support/sdk.ts';
+import { longOnly, variants } from '../../tests/support/settings.ts';
+
+const known = (name: string): string => join(root, 'sdk/miscompilations', name);
+
+async function assertIsRight(program: string): Promise<void> {
+  const { stdout, outcome } = await runProgram(program);
+  assert.deepEqual({ stdout, outcome }, { stdout: '', outcome: { kind: 'exit', status: 0 } });
+}
+
+/** The commands of each way. The first gets the source and its options. */
+const ways = variants(3, [
+  ['-save-temps'],
+  ['-S -o a.s', 'a.s'],
+  ['-S -emit-llvm -o a.ll', 'a.ll'],
+  ['-save-temps -flto'],
+  ['-save-temps=obj -g'],
+  ['-c -emit-llvm -o a.bc', '-O2 a.bc'],
+  ['-c -emit-llvm -o a.bc', '-O2 -flto=thin a.bc'],
+  ['-S -flto -o a.ll', '-c a.ll', 'a.o'],
+  ['-S -emit-llvm -Xclang -disable-llvm-passes -o a.ll', '-O2 -S a.ll', 'a.s'],
+  ['-c -flto -o a.o', '-shared a.o -o liba.so', '-L. -la'],
+]);
+const sources = variants(1, [
+  ['handler_variable.cc', '-xc++'],
+  ['handler_after_setjmp.cc', '-xc++'],
+  ['jump_past_handler.cc', '-xc++'],
+  ['thread_local_in_handler.cc', '-xc++'],
+  ['handler_in_loop.cc', '-xc++', '-std=c++20'],
+  ['tail_call_argument.c', '-xc', '-mtail-call'],
+  ['two_repeating_indexes.c', '-xc'],
+  ['minimum_of_zeros.c', '-xc'],
+]);
+
+for (const [name = '', ...options] of sources) {
+  for (const [first = '', ...later] of ways) {
+    test(`${name} is right after ${[first, ...later].join(', ')}`, async (t) => {
+      const cwd = temporaryDirectory(t);
+      await runOk(drivers.cxx, ['-O2', ...options, known(name), ...first.split(' ')], { cwd });
+      for (const command of later) await runOk(drivers.cxx, command.split(' '), { cwd });
+      await assertIsRight(join(cwd, 'a.out'));
+    });
+  }
+}
+
+test('bitcode that the linker cannot repair is refused, and other bitcode is not', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const link = async (name: string) => {
+    await runOk(drivers.cxx, ['-O2', '-c', '-emit-llvm', known(name), '-o', 'a.o'], { cwd });
+    return run(drivers.cxx, ['a.o'], { cwd });
+  };
+  assert.equal((await link('handler_variable.cc')).status, 0);
+  await assertIsRight(join(cwd, 'a.out'));
+  const { status, stderr } = await link('handler_after_setjmp.cc');
+  assert.equal(status, 1);
+  assert.match(stderr, /^error: LLVM would miscompile the bitcode .*without -emit-llvm\n$/m);
+  assert(!fs.existsSync(join(cwd, 'a.out')));
+});
+
+test('a file that needs no repair keeps link-time optimization', async (t) => {
+  const cwd = temporaryDirectory(t);
+  for (const [language, stdin] of Object.entries({
+    'c++': 'void f(); int g() { try { f(); } catch (int n) { return n; } return 0; }',
+    c: '#include <setjmp.h>\nvoid f(jmp_buf); void g(void) { jmp_buf b; if (!setjmp(b)) f(b); }',
+  })) {
+    await runOk(drivers.cxx, ['-O2', '-flto', '-c', `-x${language}`, '-', '-oa.o'], { cwd, stdin });
+    assert.equal(fs.readFileSync(join(cwd, 'a.o'), 'latin1').slice(0, 2), 'BC', language);
+  }
+});
+
+test('inlining across files gives no cleanup to a function that calls setjmp', async (t) => {
+  const cwd = temporaryDirectory(t);
+  fs.writeFileSync(
+    join(cwd, 'main.c'),
+    `#include <setjmp.h>
+jmp_buf target; volatile int destroyed; void work(void);
+int main(void) { if (!setjmp(target)) work(); return destroyed; }`,
+  );
+  fs.writeFileSync(
+    join(cwd, 'work.cc'),
+    `#include <setjmp.h>
+extern "C" jmp_buf target; extern "C" volatile int destroyed;
+struct Guard { ~Guard() { destroyed = 1; } };
+void (*volatile jump)() = [] { longjmp(target, 1); };
+extern "C" [[gnu::always_inline]] void work() { Guard guard; jump(); }`,
+  );
+  await runOk(drivers.cc, ['-O2', '-flto', 'main.c', 'work.cc'], { cwd });
+  await assertIsRight(join(cwd, 'a.out'));
+});
+
+/** A driver whose `clang++` or `linker` is the real one, with arguments that sed's `script` has edited. */
+function driverWithEditedTool(t: TestContext, tool: string, script: string): string {
+  const directory = temporaryDirectory(t);
+  const [driver, wrapper] = [join(directory, 'bin/c++'), join(directory, 'bin', tool)];
+  const lines = fs.readFileSync(join(root, '.toolchain/driver.conf'), 'utf8').split('\n');
+  const index = lines.findIndex((line) => line.startsWith(`${tool}=`));
+  const real = lines[index]?.slice(tool.length + 1);
+  fs.cpSync(drivers.cxx, driver);
+  fs.writeFileSync(
+    wrapper,
+    `#!/bin/bash
+mapfile -t words < <(printf '%s\\n' "$@" | sed -E '${script}')
+${tool === 'linker' ? '' : `[ "$1" = -cc1 ] || { '${real}' "$@" 2>&1 | sed 's|^ "[^"]*" "-cc1"| "${wrapper}" "-cc1"|' >&2; exit; }`}
+exec '${real}' "\${words[@]}"
+`,
+    { mode: 0o755 },
+  );
+  fs.writeFileSync(
+    join(directory, 'driver.conf'),
+    lines.with(index, `${tool}=${wrapper}`).join('\n'),
+  );
+  return driver;
+}
+
+const unseen = /^error: .* has not (written|shown) .* a tested LLVM\n$/;
+const changedTools: [change: string, tool: string, script: string, error: RegExp][] = [
+  ['does not stop', 'clang++', 's/^-stop-before=.*/-wasm-enable-eh/', unseen],
+  ['shows no IR', 'linker', 's/^-lto-embed-bitcode=.*/-wasm-enable-eh/', unseen],
+  ['renames a pass', 'clang++', 's/win-eh-prepare/other/', /"other" pass is not registered/],
+  ['stops too late', 'clang++', 's/win-eh-prepare/wasm-cfg-sort/', unseen],
+  ['writes no IR', 'clang++', 's/^-emit-llvm$/-fsyntax-only/', unseen],
+  ['keeps no object', 'linker', '/^--lto-obj-path/d', unseen],
+];
+for (const [change, tool, script, error] of variants(2, changedTools)) {
+  test(`the build fails if ${tool} ${change}`, async (t) => {
+    const cwd = temporaryDirectory(t);
+    const stdin = 'void (*volatile f)(); int main() { try { if (f) f(); } catch (int) {} }';
+    const args = ['-O2', ...(tool === 'linker' ? ['-flto'] : []), '-xc++', '-'];
+    const { status, stderr } = await run(driverWithEditedTool(t, tool, script), args, {
+      cwd,
+      stdin,
+    });
+    assert.match(stderr, error);
+    assert.notEqual(status, 0);
+    assert.deepEqual(fs.readdirSync(cwd), []);
+  });
+}
+
+test(
+  assumption(
+    'the back end warns of the same things in IR as in a source',
+    'sdk/driver/compile_steps.cc',
+  ),
+  async (t) => {
+    const cwd = temporaryDirectory(t);
+    fs.writeFileSync(
+      join(cwd, 'a.cc'),
+      `#include <stdio.h>
+#warning early
+[[gnu::warning("avoid")]] void Avoided();
+#define CALL Avoided()
+void Large() { char text[999]; CALL; try { puts(text); throw 1; } catch (int) {} }
+#pragma GCC diagnostic ignored "-Wframe-larger-than"
+void Excused() { char text[999]; puts(text); }`,
+    );
+    const args = ['-O2', '-c', 'a.cc', '-Wframe-larger-than=100', '-fno-caret-diagnostics'];
+    const { stderr } = await runOk(drivers.cxx, args, { cwd });
+    assert.deepEqual(stderr.match(/^a.cc:\d+(?=:\d+: warning)|\[-W.*\]/gm), [
+      ...['a.cc:2', '[-W#warnings]'],
+      ...['a.cc:5', '[-Wattribute-warning]'],
+      ...['a.cc:5', '[-Wframe-larger-than]'],
+    ]);
+    const strict = await run(drivers.cxx, [...args, '-Werror=frame-larger-than'], { cwd });
+    assert.equal(strict.status, 1);
+    assert.deepEqual(fs.readdirSync(cwd), ['a.cc']);
+  },
+);
+
+test('options that write reports still describe the source', longOnly, async (t) => {
+  const cwd = temporaryDirectory(t);
+  const read = (name: string) => fs.readFileSync(join(cwd, name), 'utf8');
+  fs.writeFileSync(
+    join(cwd, 'a.c'),
+    'static int g(int n) { return n; }\nint f(int n) { return g(n); }',
+  );
+  const reports = ['-MJ', 'a.entry', '-fstack-usage', '-ftime-trace', '-Rpass=inline'];
+  const { stderr } = await runOk(drivers.cc, ['-O2', '-c', 'a.c', ...reports], { cwd });
+  assert.match(stderr, /^a\.c:2:\d+: remark: 'g' inlined into 'f'/);
+  assert.match(read('a.entry'), /"file": "a\.c"/);
+  assert.match(read('a.su'), /^a\.c:.*f\t/);
+  assert.match(
+    read('a.json'),
+    /Total Frontend[^]*Total Optimizer|Total Optimizer[^]*Total Frontend/,
+  );
+  const dump = await runOk(drivers.cc, ['-c', '-Xclang', '-ast-dump', 'a.c'], { cwd });
+  assert.match(dump.stdout, /FunctionDecl/);
+});
