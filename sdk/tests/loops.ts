@@ -24,6 +24,7 @@ function definition(seed: number): string {
     stride > 1
       ? `${stride} * i + ${random.below(stride)}`
       : random.pick(['i', 'i', 'i', 'i', 'i + 1', 'n - 1 - i', 'i / 2']);
+  // Two different periods in one loop are still miscompiled; see sdk/miscompilations/README.md.
   const period = random.pick([2, 3, 4, 4, 8, 16, 64]);
   const repeating = random.pick([`i % ${period}`, `i & ${period - 1}`, `(x + i) % ${period}`]);
   const leaf = (): string => {
