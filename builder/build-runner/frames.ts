@@ -16,6 +16,21 @@
  * | `0` | The most bytes of input that the program waits for |
  * | `1`, `2` | Standard output; standard error |
  * | `x`, `k` | The exit status; the signal that has ended the program |
+ * | `s` | The path of a socket, to which a new supervisor (sdk/cross/supervisor.c) is to connect |
+ *
+ * | To a supervisor | Payload |
+ * |---|---|
+ * | `d`, `p`, `a`, `e`, `k` | As from the client, for the command |
+ * | `m` | A umask, which is added to the client's |
+ * | `f`, `o` | A file for standard input; its offset, as text |
+ * | `s` | For each standard stream: the digit of one of the client's, `c` closed, `f` that file, `=` the same as standard output, or `p` a new pipe |
+ * | `r`, `x` | Runs the command; exits without killing its background jobs |
+ *
+ * | From a supervisor | Payload |
+ * |---|---|
+ * | `i` | The answer to `s`: its directory's name in /proc, where the pipes can be opened |
+ * | `o`, `x` | At the command's end: the offset of standard input, as text; the status of `waitpid` |
+ * | `!` | Why it has failed |
  */
 
 const headerSize = 8;
@@ -30,6 +45,9 @@ export interface Frame {
 export function numberIn(bytes: Uint8Array): number {
   return new Uint32Array(Uint8Array.from(bytes.subarray(0, 4)).buffer)[0] ?? 0;
 }
+
+/** A payload as text. */
+export const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 /** The bytes of a frame. */
 export function encodeFrame(type: string, payload: Uint8Array | number): Uint8Array {

@@ -1,5 +1,6 @@
 /** Runs the program that one client of the runner asks for. */
 import { isUtf8 } from 'node:buffer';
+import { EventEmitter, once } from 'node:events';
 import { accessSync, readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { constants } from 'node:os';
@@ -8,8 +9,9 @@ import { signalNames } from '../../shim/src/nodejs/description.ts';
 import { spawn, type Node } from '../../shim/src/nodejs/index.ts';
 import { messageOf, ToolError, toolStatus } from '../errors.ts';
 import { isSimulatedTest } from './build-directory.ts';
-import { encodeFrame, numberIn, readFrames, type Frame } from './frames.ts';
+import { encodeFrame, numberIn, readFrames, textOf, type Frame } from './frames.ts';
 import { givenServers } from './given-servers.ts';
+import { RunningCommand } from './native-command.ts';
 import { workerDirectory } from '../worker-files.ts';
 
 /** Resolves when the client has hung up, which kills a program that still runs. Never rejects. */
@@ -25,14 +27,16 @@ export async function serveClient(socket: Socket): Promise<void> {
   job.kill();
 }
 
-const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
-
 const ignore = (): void => undefined;
 
 class Job {
   readonly #socket: Socket;
   /** The frames before the one that runs the program. */
   readonly #request: Frame[] = [];
+  readonly #commands = new Set<RunningCommand>();
+  /** For standard output and error: how many bytes the client has been sent. */
+  readonly #copied = [0, 0];
+  readonly #progress = new EventEmitter().setMaxListeners(0);
   #node: Node | undefined;
   #input: WritableStreamDefaultWriter<Uint8Array> | undefined;
   #outputs: ReadableStreamDefaultReader<Uint8Array>[] = [];
@@ -67,6 +71,7 @@ class Job {
 
   kill(): void {
     this.#node?.kill();
+    for (const command of this.#commands) command.kill();
   }
 
   async #run(streams: string): Promise<void> {
@@ -74,11 +79,12 @@ class Job {
       const node = (this.#node = this.#spawn(streams));
       this.#input = node.stdin.getWriter();
       this.#outputs = [node.stdout.getReader(), node.stderr.getReader()];
-      const copied = Promise.all(this.#outputs.map((from, index) => this.#copy(from, index + 1)));
+      const copied = Promise.all(this.#outputs.map((from, index) => this.#copy(from, index)));
       const exit = await node.exited;
       const signal = exit.reason === 'killed' ? exit.status - 128 : this.#fatalSignal;
       // The client may be blocked on its output, and would not get as far as an answer.
       if (signal !== undefined && signal === this.#lastSignal) return void this.#socket.destroy();
+      if (signal === undefined) for (const command of this.#commands) command.release();
       await copied;
       if (exit.reason === 'error') throw new ToolError(exit.message);
       if (exit.reason === 'trap') await this.#report(`trapped: ${exit.message?.trimEnd() ?? ''}`);
@@ -116,6 +122,12 @@ class Job {
     // Programs that do not ask for their directory would take relative paths from the machine's root.
     const knowsDirectory = readFileSync(program).includes('initial-cwd');
     const servers = givenServers(env);
+    const terminal = {
+      stdin: stdin === 't',
+      stdout: stdout === 't',
+      stderr: (isMerged ? stdout : stderr) === 't',
+    };
+    const terminals = Object.values(terminal).flatMap((is, fd) => (is ? fd : []));
     return spawn({
       program,
       argv0,
@@ -123,11 +135,7 @@ class Job {
       env,
       ...(servers && { connect: servers.connect, gateway: servers.gateway }),
       mounts: knowsDirectory ? { '/': { directory: '/' } } : {},
-      terminal: {
-        stdin: stdin === 't',
-        stdout: stdout === 't',
-        stderr: (isMerged ? stdout : stderr) === 't',
-      },
+      terminal,
       relay: {
         process: {
           cwd: knowsDirectory ? cwd : '/',
@@ -136,6 +144,7 @@ class Job {
         },
         wantsInput: (bytes) => void this.#send('0', bytes),
         diedOf: (signal) => (this.#fatalSignal = signal),
+        executesNative: (port, outputOffsets) => this.#startCommand(port, outputOffsets, terminals),
       },
       workerUrl: new URL('node-worker.cjs', workerDirectory(import.meta.url)),
     });
@@ -147,10 +156,32 @@ class Job {
     );
   }
 
-  async #copy(from: ReadableStreamDefaultReader<Uint8Array>, stream: number): Promise<void> {
+  #startCommand(port: MessagePort, outputOffsets: readonly number[], terminals: number[]): void {
+    const command = new RunningCommand(port, {
+      terminals,
+      startSupervisor: async (path) => {
+        while (this.#copied.some((count, index) => count < (outputOffsets[index] ?? 0))) {
+          await once(this.#progress, 'copied');
+        }
+        await this.#send('s', Buffer.from(path));
+      },
+      report: (message) => this.#report(message),
+      done: () => this.#commands.delete(command),
+    });
+    this.#commands.add(command);
+  }
+
+  async #copy(from: ReadableStreamDefaultReader<Uint8Array>, index: number): Promise<void> {
+    let count = 0;
+    const advance = (to: number): void => {
+      this.#copied[index] = count = to;
+      this.#progress.emit('copied');
+    };
     for (let next = await from.read(); !next.done; next = await from.read()) {
-      await this.#send(String(stream), next.value);
+      await this.#send(String(index + 1), next.value);
+      advance(count + next.value.length);
     }
+    advance(Infinity);
   }
 
   #report(message: string): Promise<void> {

@@ -1,12 +1,9 @@
 /** The socket of a build's runner. Most builds run no program, so the runner starts with the first. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-
-/** Linux allows 107 bytes for the whole path of a socket. */
-const longestDirectory = 70;
+import { dirname, join } from 'node:path';
+import { privateSocketPath } from './socket-path.ts';
 
 /**
  * Offers a runner to the builds that this process starts, until it exits. Only this user can reach it.
@@ -15,10 +12,7 @@ const longestDirectory = 70;
  * @returns the variable that those builds need
  */
 export function offerRunner(prefix: string): { BACKTAB_RUNNER: string } {
-  const temporary = resolve(tmpdir());
-  const parent = Buffer.byteLength(temporary) > longestDirectory ? '/tmp' : temporary;
-  const directory = mkdtempSync(join(parent, 'backtab-runner-'));
-  const path = join(directory, 'socket');
+  const path = privateSocketPath();
   let runner: ChildProcess | undefined;
 
   const startRunner = (): ChildProcess => {
@@ -41,7 +35,7 @@ export function offerRunner(prefix: string): { BACKTAB_RUNNER: string } {
   server.listen(path).unref();
   process.on('exit', () => {
     runner?.kill('SIGKILL');
-    rmSync(directory, { recursive: true, force: true });
+    rmSync(dirname(path), { recursive: true, force: true });
   });
   return { BACKTAB_RUNNER: path };
 }

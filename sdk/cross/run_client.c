@@ -3,11 +3,12 @@
 // Stands in for a WebAssembly program among a build's processes. The runner behind SOCKET runs the
 // program; this process passes on the standard streams and signals, and ends as the program does.
 // Without a runner there, it starts the script RUNNER, which the build defines, for this one
-// program. builder/build-runner/frames.ts describes the frames.
+// program.
 
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -18,20 +19,16 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
-enum { kFailure = 125, kChunkSize = 1 << 16, kOwnRunnerDescriptor = 3 };
+#include "frames.h"
+#include "supervisor.h"
 
-struct Header {
-  uint32_t type;
-  uint32_t size;
-};
+enum { kFailure = 125, kChunkSize = 1 << 16, kOwnRunnerDescriptor = 3 };
 
 static const int kForwarded[] = {SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2, SIGALRM, SIGTERM};
 
 static const char *program;
-static int runner = -1;
 static sigset_t forwarded;
 static volatile sig_atomic_t last_signal;
 static bool has_lost_data;
@@ -62,35 +59,8 @@ static _Noreturn void EndWithoutAnswer(void) {
   Fail("the program did not finish", "the build's runner has ended");
 }
 
-// A failure is left to the next Receive, since the answer may have arrived already.
-static void SendBytes(const void *bytes, size_t size) {
-  for (ssize_t sent; size > 0 && (sent = send(runner, bytes, size, MSG_NOSIGNAL)) > 0;) {
-    bytes = (const char *)bytes + sent;
-    size -= sent;
-  }
-}
-
-static void Send(char type, const void *payload, size_t size) {
-  // The signal handler sends frames, too.
-  sigset_t before;
-  sigprocmask(SIG_BLOCK, &forwarded, &before);
-  SendBytes(&(struct Header){type, size}, sizeof(struct Header));
-  SendBytes(payload, size);
-  sigprocmask(SIG_SETMASK, &before, NULL);
-}
-
-static void SendText(char type, const char *text) { Send(type, text, strlen(text)); }
-
-static void SendNumber(char type, uint32_t number) { Send(type, &number, sizeof number); }
-
 static void Receive(void *bytes, size_t size) {
-  while (size > 0) {
-    const ssize_t received = read(runner, bytes, size);
-    if (received < 0 && errno == EINTR) continue;
-    if (received <= 0) EndWithoutAnswer();
-    bytes = (char *)bytes + received;
-    size -= received;
-  }
+  if (!ReceiveAll(bytes, size)) EndWithoutAnswer();
 }
 
 static void Forward(int number) {
@@ -110,40 +80,6 @@ static void ForwardSignals(void) {
     sigaction(kForwarded[i], &action, NULL);
   }
   signal(SIGPIPE, SIG_IGN);
-}
-
-static bool IsSameFile(const struct stat *a, const struct stat *b) {
-  return a->st_dev == b->st_dev && a->st_ino == b->st_ino;
-}
-
-// Whether another process has the same entry in /proc as this one.
-static bool Shares(pid_t other, const char *entry) {
-  char paths[2][64];
-  struct stat status[2];
-  snprintf(paths[0], sizeof *paths, "/proc/self/%s", entry);
-  snprintf(paths[1], sizeof *paths, "/proc/%d/%s", (int)other, entry);
-  return stat(paths[0], &status[0]) == 0 && stat(paths[1], &status[1]) == 0 &&
-         IsSameFile(&status[0], &status[1]);
-}
-
-// Whether the runner has our rights and sees our files. A build can use sudo, chroot or unshare,
-// and another user can take the path of a wrapper that has ended.
-static bool IsRunnerOurs(void) {
-  struct ucred peer;
-  socklen_t size = sizeof peer;
-  return getsockopt(runner, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.uid == geteuid() &&
-         Shares(peer.pid, "ns/mnt") && Shares(peer.pid, "root");
-}
-
-static bool Connect(const char *path) {
-  struct sockaddr_un address = {.sun_family = AF_UNIX};
-  if (!*path || strlen(path) >= sizeof address.sun_path) return false;
-  memcpy(address.sun_path, path, strlen(path));
-  runner = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (connect(runner, (struct sockaddr *)&address, sizeof address) == 0 && IsRunnerOurs())
-    return true;
-  close(runner);
-  return false;
 }
 
 // That runner exits when its connection closes.
@@ -178,7 +114,8 @@ static void DescribeStreams(char letters[3]) {
       letters[stream] = isatty(stream) ? 't' : 'p';
     }
   }
-  if (letters[1] != 'c' && letters[2] != 'c' && IsSameFile(&status[1], &status[2])) {
+  if (letters[1] != 'c' && letters[2] != 'c' && status[1].st_dev == status[2].st_dev &&
+      status[1].st_ino == status[2].st_ino) {
     letters[2] = '=';
   }
 }
@@ -216,6 +153,26 @@ static size_t ReadInput(size_t wanted) {
   return 0;
 }
 
+// Receives the path of the socket on which the runner waits for a supervisor.
+static void StartSupervisor(size_t size) {
+  char path[PATH_MAX] = "";
+  Receive(path, size);
+  // Nothing waits for a supervisor.
+  signal(SIGCHLD, SIG_IGN);
+  sigset_t all, before;
+  sigfillset(&all);
+  sigprocmask(SIG_BLOCK, &all, &before);
+  const pid_t child = fork();
+  if (child < 0) Fail("cannot run a command", strerror(errno));
+  if (child == 0) {
+    close(runner);
+    // This fails if the program has ended meanwhile.
+    if (Connect(path)) Supervise();
+    _exit(kFailure);
+  }
+  sigprocmask(SIG_SETMASK, &before, NULL);
+}
+
 static _Noreturn void Relay(void) {
   static char chunk[kChunkSize];
   // Input is read only on demand. What the program does not take belongs to the next command.
@@ -235,6 +192,10 @@ static _Noreturn void Relay(void) {
         Receive(chunk, size);
         Write((int)header.type - '0', chunk, size);
       }
+      continue;
+    }
+    if (header.type == 's') {
+      StartSupervisor(header.size);
       continue;
     }
     uint32_t number;

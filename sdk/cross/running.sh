@@ -26,7 +26,7 @@ build_native_parts() {
     (
       cd "$draft/${hooks##*/}" &&
         $compiler "${options[@]}" -shared -fPIC "$cross_sources/exec_hook.c" -ldl -o hook.so &&
-        $compiler "${options[@]}" "$cross_sources/run_client.c" -o run-client &&
+        $compiler "${options[@]}" "$cross_sources"/{run_client,frames,supervisor}.c -o run-client &&
         printf '\0asm' >probe && chmod +x probe
     ) >/dev/null 2>&1 || continue
     # This fails if another build was faster.
@@ -92,7 +92,7 @@ END
 # Sets $hooks, and $runs_programs to yes or no. Exports what the build needs in either case.
 enter_running_environment() {
   local obstacle key
-  key=$(cat "$cross_sources"/{exec_hook,run_client}.c - <<<"${BASH_VERSINFO[5]} $cross" | cksum)
+  key=$(cat "$cross_sources"/*.[ch] - <<<"${BASH_VERSINFO[5]} $cross" | cksum)
   hooks=$cross/native-${key%% *}
   runs_programs=no
   # What CMake and Meson put before a program.
@@ -102,6 +102,8 @@ enter_running_environment() {
 is_test=\${CTEST_INTERACTIVE_DEBUG_MODE-}\${MESON_TEST_ITERATION-}
 if [[ ( -z \$is_test || -n \${BACKTAB_RUNNER-} ) && \${BACKTAB_RUN_PROGRAMS-} != 0 &&
   \${BACKTAB_RUNTIME-} != browser && -f \$1 && -e $hooks && -e $cross/bin/runner ]]; then
+  # The program's commands may run other programs of the build.
+  [[ \${LD_PRELOAD-} == *$hooks/hook.so* ]] || export LD_PRELOAD=\${LD_PRELOAD:+\$LD_PRELOAD:}$hooks/hook.so
   exec $hooks/run-client "\${BACKTAB_RUNNER-}" "\$1" "\$@"
 fi
 exec $(printf %q "$BACKTAB_LAUNCHER") run --runtime "\${BACKTAB_RUNTIME:-auto}" "\$@"

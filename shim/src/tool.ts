@@ -21,6 +21,7 @@ export { name, section, unsigned } from './abi/wasm-encoder.ts';
 export { summaryOf } from './common/errors.ts';
 export { startsAsProgram } from './common/executable.ts';
 export { placeKeys, resourceKeys } from './common/option-keys.ts';
+export type { NativeAnswer, NativeRequest } from './common/protocol.ts';
 export { readFileOfAnySize } from './common/read-file.ts';
 
 export type { Block, BlockIndex } from './disk/archive/blocks.ts';
@@ -167,4 +168,5 @@ export { RULES_VARIABLE } from './test-runners/socket-rules.ts';
 export { readSettings } from './test-runners/variables/settings.ts';
 export { readTemplates, type Templates } from './test-runners/variables/variables.ts';
 
+export type { NativeCommand, NativeProcess, NativeStream } from './wasi/exec/native-process.ts';
 export { mainModuleOf, type ModulePlace } from './wasi/processes/image.ts';

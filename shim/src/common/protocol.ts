@@ -1,4 +1,5 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
+import type { NativeProcess } from '../wasi/exec/native-process.ts';
 import type { LayerUrls } from '../wasi/layers.ts';
 import type { Claims } from '../wasi/outside.ts';
 import type { ModulePlace } from '../wasi/processes/image.ts';
@@ -36,6 +37,20 @@ export interface RelayedProcess {
   readonly isMerged: boolean;
   /** Which standard streams are closed. */
   readonly closed: NodeDescription['terminal'];
+}
+
+/** An operation of a {@link NativeProcess}. */
+export interface NativeRequest {
+  readonly id: number;
+  readonly name: keyof NativeProcess;
+  readonly args: readonly unknown[];
+}
+
+/** The outcome of the request with the same `id`. */
+export interface NativeAnswer {
+  readonly id: number;
+  readonly result?: unknown;
+  readonly problem?: string;
 }
 
 /** Everything a worker needs to start a node. It takes another one after `ended`. */
@@ -175,6 +190,8 @@ export type FromWorker =
   | { readonly type: 'stdin-credit'; readonly bytes: number }
   /** With relayed streams: the program waits for at most this many bytes of stdin. */
   | { readonly type: 'stdin-demand'; readonly bytes: number }
+  /** With relayed streams: a process has executed a native program. The port takes {@link NativeRequest}s. */
+  | { readonly type: 'native-process'; readonly port: MessagePort }
   | { readonly type: 'claims'; readonly claims: Claims }
   /** The signals that the program survives from now on, in the form of claims. */
   | { readonly type: 'catches'; readonly signals: number }

@@ -113,6 +113,13 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
     wantsInput(mostBytes: number): void;
     /** Called before `exited` resolves, which does not tell a signal from an exit status. */
     diedOf(signal: number): void;
+    /**
+     * A process has executed a native program, which the node cannot start.
+     *
+     * @param port - takes requests for that process
+     * @param outputOffsets - how many bytes the node has written to `stdout` and `stderr` until then
+     */
+    executesNative(port: MessagePort, outputOffsets: readonly number[]): void;
   };
 }
 

@@ -300,6 +300,11 @@ class PageNode implements Node {
       case 'stdin-demand':
         this.#relay?.wantsInput(message.bytes);
         break;
+      case 'native-process': {
+        const { stdout, stderr } = this.#outputs;
+        this.#relay?.executesNative(message.port, [stdout.received, stderr.received]);
+        break;
+      }
       case 'claims':
         this.#claimedSignals = message.claims.signals;
         if (message.claims.shutdownMs) this.#watchdog.allow(message.claims.shutdownMs);

@@ -12,6 +12,7 @@ import type { Extension, WorldParts } from '../wasi/command/world.ts';
 import { createFilesystem } from '../wasi/filesystem.ts';
 import { loadLayer } from '../wasi/layers.ts';
 import type { Outside } from '../wasi/outside.ts';
+import type { NativeRunner } from '../wasi/processes/host.ts';
 import type { Program } from '../wasi/program.ts';
 import { createRandom } from '../wasi/random.ts';
 import { createSockets } from '../wasi/sockets.ts';
@@ -54,6 +55,8 @@ export interface NodeParts {
   readonly http?: HttpOptions;
   /** Connects wasi:http to outside servers without a gateway. */
   readonly direct?: OutsideConnector | undefined;
+  /** Only a node of the build runner has this. */
+  readonly runNative?: NativeRunner | undefined;
   /** Called right before the program's main(), or when a handler's server listens. */
   onstarted(name: string, ip: string): void;
   /** Called when the program has ended, before its disks and its stack are closed. */
@@ -186,7 +189,10 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
 async function runProgram(
   program: Program,
   world: WorldParts,
-  parts: Pick<NodeParts, 'cli' | 'outside' | 'trace' | 'http' | 'direct' | 'clock'> & {
+  parts: Pick<
+    NodeParts,
+    'cli' | 'outside' | 'trace' | 'http' | 'direct' | 'clock' | 'runNative'
+  > & {
     readonly stack: Stack;
     readonly signal: AbortSignal;
     readonly onstarted: () => void;
@@ -215,6 +221,7 @@ async function runProgram(
     trace,
     extension,
     extensionFor,
+    runNative: parts.runNative,
     clock: parts.clock,
     outside,
     signal,

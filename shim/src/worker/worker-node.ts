@@ -34,6 +34,7 @@ import {
 } from '../common/protocol.ts';
 import { answerProcessQuestions } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
+import { serveNativeProcess } from './native-port.ts';
 import { relayStreams } from './relayed-streams.ts';
 import { RemoteLocks } from './remote-locks.ts';
 import { RemotePorts } from './remote-ports.ts';
@@ -306,6 +307,12 @@ export class WorkerNode {
       outputs: node.outputs,
       http: node,
       direct: this.#shell.directConnector?.(host, node.connect ?? [], signal),
+      runNative:
+        relayed &&
+        ((process, ended) => {
+          const port = serveNativeProcess(process, ended);
+          this.#post({ type: 'native-process', port }, [port]);
+        }),
       onstarted: (name, ip) => {
         answerProcessQuestions(host, network, name, () => this.#outside.listProcesses(), signal);
         this.#post({ type: 'started', name, ip });

@@ -22,6 +22,7 @@ constexpr size_t kLineSize = 256;
 constexpr int kMostScripts = 5;
 
 constexpr std::string_view kBlanks = " \t";
+constexpr std::string_view kElfMagic = "\177ELF";
 
 std::string_view Trimmed(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
@@ -100,6 +101,11 @@ long FindExecutable(int descriptor, int flags, Command& command, Executable& exe
     ReportChange(*entry, IN_ACCESS);
     const std::string_view line(reinterpret_cast<const char*>(start), count);
     if (line.starts_with(std::string_view("\0asm", 4))) {
+      return ImageOf(file, status, executable.image);
+    }
+    // The host can run one of the machine's programs only by its path, so it needs no more of it.
+    if (line.starts_with(kElfMagic) && file.IsShared()) {
+      status.size = kElfMagic.size();
       return ImageOf(file, status, executable.image);
     }
     if (!line.starts_with("#!")) return -ENOEXEC;

@@ -14,7 +14,7 @@ import { PROC_EXIT } from '../imports.ts';
 import { loadLayer } from '../layers.ts';
 import type { Outside } from '../outside.ts';
 import type { SteppedClock } from '../stepped-clock.ts';
-import { ProcessHost, signalOf } from '../processes/host.ts';
+import { ProcessHost, signalOf, type NativeRunner } from '../processes/host.ts';
 import {
   ProgramError,
   type ComponentProgram,
@@ -51,6 +51,7 @@ export interface RunOptions {
   readonly signal?: AbortSignal | undefined;
   /** Makes the extension of a command that a process executes. */
   readonly extensionFor?: (program: Program) => Promise<Extension | undefined>;
+  readonly runNative?: NativeRunner | undefined;
   /** Takes each instance of a core module before any of its code runs. */
   readonly instantiated?: (instance: CoreInstance) => void;
 }
@@ -222,6 +223,7 @@ class Run {
       host: this.#host,
       world: this.#parts,
       extensionFor: async (program) => await this.#options.extensionFor?.(program),
+      runNative: this.#options.runNative,
       threads: () => this.#component?.threads,
       setCaught: (signals) => this.#outside?.setCaught(signals),
       endWithTrap: (report) => this.#end(async () => ({ kind: 'trap', ...(await report) })),

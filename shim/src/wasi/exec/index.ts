@@ -9,11 +9,13 @@ import { runCommand, type Outcome } from '../command/run-command.ts';
 import type { WorldParts } from '../command/world.ts';
 import { createClocks } from '../clocks.ts';
 import { FilesystemError } from '../filesystem/error.ts';
-import type { CommandNode } from '../processes/host.ts';
+import type { CommandNode, NativeRunner } from '../processes/host.ts';
 import type { Image } from '../processes/image.ts';
 import { loadProgram, ProgramError, type Program } from '../program.ts';
 import { KernelDescriptor } from './descriptor.ts';
+import { nativeProcess } from './native-process.ts';
 import { checked, Input, OpenFile, Output } from './open-file.ts';
+import { readStrings, workingDirectory } from './process-state.ts';
 import { encodeStandIn, type StandInHost } from './stand-in.ts';
 import { SystemCalls } from './system-calls.ts';
 import { withJoinedPaths, WorkingDirectory } from './working-directory.ts';
@@ -36,14 +38,29 @@ export async function loadCommand(
     throw error;
   }
   if (program.kind === 'component' && (program.isHandler || program.firstProcess)) return undefined;
+  return standIn(node, (calls, opening, end) => runProcess(node, program, calls, opening, end));
+}
+
+/** Returns the image that the kernel runs for any native program. */
+export function loadNative(node: CommandNode, runNative: NativeRunner): Image {
+  return standIn(node, async (calls, opening, end) => {
+    if ((await opening) < 0) await calls.call('exit_group', CANNOT_RUN);
+    else runNative(nativeProcess(calls), end);
+  });
+}
+
+/** Takes a new process, the result of {@link SystemCalls.open}, and a signal for its end. */
+type Begin = (calls: SystemCalls, opening: Promise<number>, end: AbortSignal) => Promise<void>;
+
+function standIn(node: CommandNode, begin: Begin): Image {
   const bytes = encodeStandIn();
   return {
     ...{ bytes, module: new WebAssembly.Module(bytes) },
-    imports: (memory) => ({ host: { ...standInHost(node, program, memory) } }),
+    imports: (memory) => ({ host: { ...standInHost(node, begin, memory) } }),
   };
 }
 
-function standInHost(node: CommandNode, program: Program, memory: () => Uint8Array): StandInHost {
+function standInHost(node: CommandNode, begin: Begin, memory: () => Uint8Array): StandInHost {
   const processes = new Map<number, SystemCalls>();
   let count = 0;
   return {
@@ -54,7 +71,7 @@ function standInHost(node: CommandNode, program: Program, memory: () => Uint8Arr
         processes.delete(number);
         end.abort();
       });
-      void runProcess(node, program, calls, opening, end.signal);
+      void begin(calls, opening, end.signal);
       return number;
     },
     next(number, result) {
@@ -75,13 +92,16 @@ async function runProcess(
 ): Promise<void> {
   const report = (text: string): Promise<unknown> =>
     new OpenFile(calls, 2).write(new TextEncoder().encode(`${text}\n`), 'position').catch(() => 0);
+  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   let outcome: Outcome;
   let name = 'a WASI command';
   try {
     checked(await opening);
-    const { args, env } = await readStrings(calls);
+    const decode = (bytes: Uint8Array): string => decoder.decode(bytes);
+    const strings = await readStrings(calls);
+    const [args, env] = [strings.args.map(decode), strings.env.map(decode)];
     name = args[0] ?? name;
-    const cwd = new WorkingDirectory(await workingDirectory(calls));
+    const cwd = new WorkingDirectory(decode(await workingDirectory(calls)));
     const world = { ...node.world, ...(await createWorld(node.host, calls, args, env, cwd)) };
     outcome = await runCommand(node.host, program, world, {
       ...{ signal, extension: await node.extensionFor(program) },
@@ -100,32 +120,6 @@ async function runProcess(
     await calls.call('kill', id, SIGABRT);
   }
   await calls.call('exit_group', outcome.kind === 'exit' ? outcome.status : 128 + SIGABRT);
-}
-
-/** The arguments and the environment, which the call `start` lays out as Linux does on a new stack. */
-function readStrings(calls: SystemCalls): Promise<{ args: string[]; env: string[] }> {
-  const AUXILIARY_PAIRS = new Uint8Array(24);
-  const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
-  const read = (stack: number, memory: Uint8Array): { args: string[]; env: string[] } => {
-    const pointers = new Uint32Array(memory.buffer, stack + 4);
-    const list = (first: number): string[] =>
-      Array.from(pointers.subarray(first, pointers.indexOf(0, first)), (pointer) =>
-        decoder.decode(memory.subarray(pointer, memory.indexOf(0, pointer))),
-      );
-    const args = list(0);
-    return { args, env: list(args.length + 1) };
-  };
-  return calls.callWith(read, 'start', AUXILIARY_PAIRS);
-}
-
-async function workingDirectory(calls: SystemCalls): Promise<string> {
-  const SIZE = 4096;
-  const path = await calls.callWith(
-    (length, memory, buffer) => length > 0 && memory.slice(buffer, buffer + length - 1),
-    ...['getcwd', { output: SIZE }, SIZE],
-  );
-  if (path === false) throw new Error('the working directory was removed; change to another');
-  return new TextDecoder().decode(path);
 }
 
 /** The interfaces that differ from those of the node's first program. */

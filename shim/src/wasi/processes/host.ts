@@ -10,6 +10,7 @@ import type { Lower } from '../../abi/trampolines.ts';
 import { reportTrap, type Failure } from '../../abi/trap-report.ts';
 import type { Host } from '../../host/host.ts';
 import type { Extension, WorldParts } from '../command/world.ts';
+import type { NativeProcess } from '../exec/native-process.ts';
 import type { ReadinessPollable } from '../io.ts';
 import { loadLayer } from '../layers.ts';
 import type { FirstProcess, Program } from '../program.ts';
@@ -19,6 +20,12 @@ import { Instances, SPARSE_COPY, type ProgramInstance } from './instances.ts';
 import { SignalTap } from './signal-tap.ts';
 
 const signal = { illegalInstruction: 4, abort: 6, arithmetic: 8, segmentation: 11 } as const;
+
+/** What the kernel loads in place of a native program. */
+const ELF_MAGIC = '\x7fELF';
+
+/** Takes over a process that has executed a native program. `ended` is aborted with that process. */
+export type NativeRunner = (process: NativeProcess, ended: AbortSignal) => void;
 
 /** How a program trapped. */
 export interface TrapReport {
@@ -40,6 +47,8 @@ export interface CommandNode {
 /** What the processes need of the run that they are part of. */
 export interface ProcessRun extends Pick<CommandNode, 'world' | 'extensionFor'> {
   readonly host: Host;
+  /** Without this, `exec` of a native program fails. */
+  readonly runNative: NativeRunner | undefined;
   /** The kernel's threads. */
   threads(): Threads | undefined;
   /** Takes the signals from outside that the node survives. */
@@ -174,14 +183,18 @@ export class ProcessHost {
   }
 
   async #loadCommand(guest: Guest, file: Uint8Array<ArrayBuffer>): Promise<Image | undefined> {
-    if (!this.#hasDoorbell) return undefined;
+    const { runNative } = this.#run;
+    const isNative = String.fromCharCode(...file.subarray(0, ELF_MAGIC.length)) === ELF_MAGIC;
+    if (!this.#hasDoorbell || (isNative && runNative === undefined)) return undefined;
     const kind = resourceKinds.indexOf('pollable');
     const handleOf = (pollable: object): number => guest.handles.add(pollable, kind, 0);
     // On a site that serves only worker.js, exec fails and the node goes on.
     const layer = await loadLayer(this.#run.host, 'exec').catch((error: unknown) => {
       console.warn(error);
     });
-    return await layer?.loadCommand({ ...this.#run, handleOf }, file);
+    const node = { ...this.#run, handleOf };
+    if (isNative && runNative) return layer?.loadNative(node, runNative);
+    return await layer?.loadCommand(node, file);
   }
 
   /** Describes the calling thread's trap, in a program's instance or with 0 in the kernel. */
