@@ -12,6 +12,7 @@ import { isSimulatedTest } from './build-directory.ts';
 import { encodeFrame, numberIn, readFrames, textOf, type Frame } from './frames.ts';
 import { givenServers } from './given-servers.ts';
 import { RunningCommand } from './native-command.ts';
+import { requireSharedDirectory } from './working-directory.ts';
 import { workerDirectory } from '../worker-files.ts';
 
 /** Resolves when the client has hung up, which kills a program that still runs. Never rejects. */
@@ -106,9 +107,7 @@ class Job {
     const [cwd = '/'] = this.#texts('d');
     // A program that cannot enter its directory would start in the machine's root instead.
     accessSync(cwd);
-    if (/^\/(dev|proc|sys)(\/|$)/.test(cwd)) {
-      throw new ToolError(`programs cannot see ${cwd}; build outside of /dev, /proc and /sys`);
-    }
+    requireSharedDirectory(cwd);
     const [argv0 = '', ...args] = this.#texts('a');
     const variables = this.#texts('e').map((text) => text.split(/=(.*)/s, 2));
     const isMerged = stderr === '=';

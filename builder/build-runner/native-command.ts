@@ -10,6 +10,7 @@ import { messageOf, ToolError } from '../errors.ts';
 import { encodeFrame, numberIn, readFrames, textOf, type Frame } from './frames.ts';
 import { RemoteProcess } from './remote-process.ts';
 import { privateSocketPath } from './socket-path.ts';
+import { requireSharedDirectory } from './working-directory.ts';
 
 /** A shell's status for a command that it has found and cannot run, in the form of `waitpid`. */
 const CANNOT_RUN = 126 << 8;
@@ -64,6 +65,7 @@ export class RunningCommand {
   /** Resolves with the status, in the form of `waitpid`. */
   async #run(): Promise<number> {
     const command = await this.#process.call('describe');
+    requireSharedDirectory(textOf(command.cwd));
     const answers = readFrames((this.#supervisor = await this.#connect()));
     const receive = async (): Promise<Frame> => {
       const next = await answers.next();

@@ -93,7 +93,7 @@ static int OpenPipe(int stream) {
 
 // Gives this process the command's standard streams, and tells the runner where they are.
 static void ArrangeStreams(const char letters[3]) {
-  int sources[3];
+  int sources[3] = {-1, -1, -1};
   for (int stream = 0; stream < 3; ++stream) {
     const char letter = letters[stream];
     const int shared = letter == '=' ? sources[1] : letter == 'c' ? stream : letter - '0';

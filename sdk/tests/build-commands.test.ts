@@ -47,13 +47,13 @@ function isRunning(id: string): boolean {
 }
 
 test('system, popen, posix_spawn and exec do in a build what they do natively', async () => {
-  const script = '{ ./tool 2>&1; echo status $?; } | tr -s " "';
+  const script = '{ ./tool 2>&1; echo status $?; } | uniq -c';
   const stdin = 'one\ntwo\nthree\n';
   const native = join(top, 'native');
   mkdirSync(native);
   await runOk('cc', [...source, '-o', 'tool'], { cwd: native });
   const expected = await runOk('sh', ['-c', script], { cwd: native, stdin });
-  assert.match(expected.stdout, /\nname\nstatus 4\n$/);
+  assert.match(expected.stdout, /1 name\n +1 status 4\n$/);
   const actual = await run(launcher, ['env', 'sh', '-c', script], { cwd: project(), env, stdin });
   assert.deepEqual(actual, expected);
 });
@@ -133,7 +133,9 @@ for (const [name, command] of Object.entries(otherWays)) {
     async () => {
       const node = { program: tool, args: ['true'], mounts: { '/': { directory: '/' } } };
       const cwd = project({
-        'cluster.json': JSON.stringify({ nodes: [{ name: 'tool', ...node }] }),
+        'cluster.json': JSON.stringify({
+          nodes: [{ name: 'tool', program: tool, args: ['true'], bind: ['/=/'] }],
+        }),
         'spawn.mjs': `import { spawn } from ${JSON.stringify(join(root, 'shim/dist/node.js'))};
 for await (const bytes of spawn({ ...${JSON.stringify(node)}, env: { ...process.env } }).stdout)
   process.stdout.write(bytes);

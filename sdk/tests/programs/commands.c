@@ -10,6 +10,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+// NOLINTBEGIN(bugprone-command-processor)
+
 enum { kLines = 50000 };
 
 static void Show(const char *what, int status) {
@@ -59,8 +61,8 @@ static void Surroundings(void) {
 }
 
 static void Order(void) {
-  // More than the relay holds, so that the command could overtake it.
-  printf("%600000s\n", "own");
+  // Many writes are still in flight when the command is asked for.
+  for (int i = 0; i < 5000; ++i) puts("own");
   system("echo command; echo error >&2");
   puts("own again");
   system("true");
@@ -150,3 +152,5 @@ int main(int count, char **arguments) {
   execlp("sh", "name", "-c", "echo $0; exit 4", NULL);
   return 1;
 }
+
+// NOLINTEND(bugprone-command-processor)
