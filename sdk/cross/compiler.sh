@@ -8,7 +8,7 @@
 # shellcheck disable=SC2154
 
 unset CPATH C_INCLUDE_PATH CPLUS_INCLUDE_PATH LIBRARY_PATH
-output=a.out links=yes strict=no hides_calls=no reads_input=no preprocesses=no previous=''
+output=a.out links=yes strict=no reads_input=no preprocesses=no previous=''
 for word; do
   case $previous,$word in
     -o,*) output=$word ;;
@@ -17,19 +17,13 @@ for word; do
     *,-c | *,-S | *,-M | *,-MM | *,-r) links=no ;;
     *,-Werror | *,-pedantic-errors) strict=yes ;;
     *,-Wno-error) strict=no ;;
-    *,- | *,/dev/stdin | *,/dev/fd/* | *,/proc/self/fd/*) reads_input=yes hides_calls=yes ;;
-    *,-w | *,-ansi | *,-std=*89 | *,-std=*90 | *,-Wno-everything | *,-Wno-implicit | *,-fno-diagnostics-show-option | \
-      *,-Wno-implicit-function-declaration | *,-Wno-deprecated-non-prototype) hides_calls=yes ;;
+    *,- | *,/dev/stdin | *,/dev/fd/* | *,/proc/self/fd/*) reads_input=yes ;;
   esac
   previous=$word
 done
 
-# gcc has nothing against C in the style of K&R. Compiling it takes another step, so remedy_old_c first
-# finds out whether that is needed.
-style=-Wno-deprecated-non-prototype
-[[ $compiler != *gcc || $strict,$hides_calls != no,no ]] || style=-Werror=deprecated-non-prototype
-command=("$compiler" "$style" -fmismatched-calls)
-[[ $compiler != *gcc || $hides_calls == no ]] || command+=(-funprototyped-calls)
+# gcc has nothing against C in the style of K&R.
+command=("$compiler" -Wno-deprecated-non-prototype -fmismatched-calls)
 # A later -Werror would not undo these options, and checks rely on it.
 if [ $strict = no ]; then
   command+=(-Wno-error={implicit-function-declaration,implicit-int,int-conversion}
@@ -63,16 +57,12 @@ declare_function() {
   add_options -include "$file"
 }
 
-# Each remedy reads the compiler's $messages and $status, and extends $command if another attempt can help.
+# Each remedy reads the compiler's $messages, and extends $command if another attempt can help.
 
 # Declares any function that is called before it is defined as `void`, which is always an error in clang.
-# The driver is also faster if it knows of calls without a prototype.
 remedy_old_c() {
   local named="conflicting types for '([[:alnum:]_]+)'"
   local rest=$messages name
-  if [[ $messages =~ -non-prototype|undeclared\ function && $hides_calls == no ]]; then
-    command+=(-Wno-deprecated-non-prototype -funprototyped-calls) hides_calls=yes
-  fi
   while [[ $rest =~ $named ]]; do
     name=${BASH_REMATCH[1]} rest=${rest#*"${BASH_REMATCH[0]}"}
     [[ $rest != *'previous implicit declaration'* ]] || declare_function "$name" "void $name();"
@@ -149,8 +139,8 @@ while [ "$count" != ${#command[@]} ]; do
   count=${#command[@]}
   if [ -n "$held" ]; then attempt 19>"$held"; else attempt 19>&1; fi
   status=$?
+  [ "$status" != 0 ] || break
   [[ $compiler != *gcc || $strict == yes ]] || remedy_old_c
-  [ "$status" != 0 ] || continue
   remedy_glibc_macros
   remedy_ulong
   remedy_strerror_r
