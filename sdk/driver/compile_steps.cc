@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "../rewrite/call_records.h"
+#include "assembly_operands.h"
 #include "common_symbols.h"
 #include "compilation.h"
 #include "coroutines.h"
@@ -223,7 +224,7 @@ CompileResult CompileInSteps(CompileJob job, const PassSwitches& switches,
     std::string& module = unit.module();
     module = WithSyscallTypes(std::move(module), front_end, directory, run);
     if (counts_regions) module = WithCountersForFlags(module);
-    module = WithRepairedFrontEnd(std::move(module), job);
+    module = WithRepairedFrontEnd(WithOperandsInRegisters(std::move(module)), job);
     if (job.Optimizes()) module = WithScalarWrappingLoops(module);
     if (FindSanitizers(job.options).address) module = WithSanitizerEdits(module, job);
     if (may_be_large && MayBeHugeScanner(ReadFile(job.input).value_or("")))

@@ -4,6 +4,7 @@
 //   unoptimized   syscall_types.h       C that passes pointers to syscall()
 //                 coverage.h            coverage with -fsimulation
 //                 unprototyped_calls.h  calls without a prototype, and variadic functions
+//                 assembly_operands.h   constants for inline assembly
 //                 common_symbols.h      -fcommon
 //                 thread_local_calls.h  thread_local variables in handlers
 //                 wrapping_indexes.h    loops that the vectorizer gets wrong

@@ -24,9 +24,9 @@ function definition(seed: number): string {
     stride > 1
       ? `${stride} * i + ${random.below(stride)}`
       : random.pick(['i', 'i', 'i', 'i', 'i + 1', 'n - 1 - i', 'i / 2']);
-  // Two different periods in one loop are still miscompiled; see sdk/miscompilations/README.md.
   const period = random.pick([2, 3, 4, 4, 8, 16, 64]);
   const repeating = random.pick([`i % ${period}`, `i & ${period - 1}`, `(x + i) % ${period}`]);
+  const ring = random.pick(['i % 128', '(x + i) & 255', '(uint8_t)(x + i)']);
   const leaf = (): string => {
     const operands = [`a[${index()}]`, `a[${index()}]`, `b[${index()}]`, `key[${repeating}]`];
     const scalars = ['i', 'x', String(random.pick(constants))];
@@ -60,6 +60,8 @@ function definition(seed: number): string {
   const bodies = [
     `out[i] ${operator}= (${word})key[${repeating}];`,
     `out[i] = ${value()} ${operator} (${word})key[${repeating}];`,
+    `out[i] = (${word})a[${ring}] ${operator} key[${repeating}];`,
+    `sum += (${word})a[${ring}] * key[${repeating}];`,
     `out[${repeating}] ${operator}= ${value()};`,
     `out[(${repeating}) + 1] = (${word})out[${repeating}] ${operator} ${value()};`,
     `out[i] = ${value()};`,

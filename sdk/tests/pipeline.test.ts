@@ -101,6 +101,14 @@ extern "C" [[gnu::always_inline]] void work() { Guard guard; jump(); }`,
   await assertIsRight(join(cwd, 'a.out'));
 });
 
+test('empty assembly takes a constant in a register or in memory', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const uses = ['rm', 'r,m', 'g'].map((kind) => `__asm__ volatile("" : : "${kind}"(7) : "memory");`);
+  const stdin = `int main(void) { ${uses.join('')} }`;
+  await runOk(drivers.cc, ['-O2', '-xc', '-'], { cwd, stdin });
+  await assertIsRight(join(cwd, 'a.out'));
+});
+
 /** A driver whose `clang++` or `linker` is the real one, with arguments that sed's `script` has edited. */
 function driverWithEditedTool(t: TestContext, tool: string, script: string): string {
   const directory = temporaryDirectory(t);
