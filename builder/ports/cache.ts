@@ -13,6 +13,7 @@ import { cpuSecondsOf } from './estimates.ts';
 import { copyFiles } from './files.ts';
 import { buildLimit } from './jobs.ts';
 import { goKey, libraryKey, linkerKey, recipeKey, rustKey } from './keys.ts';
+import { writeNeeds } from './needs.ts';
 import { downloadsOf, Recipes, withDependencies, type Recipe } from './recipe.ts';
 import { runTasks, type Task } from './schedule.ts';
 import { canRunPrograms, fixedVariables, runStep, type Step } from './steps.ts';
@@ -333,6 +334,7 @@ export class PortCache {
     if (recipe.functions.has('native')) await this.unpack(recipe, join(work, 'native'));
     await this.#run('native', recipe, work, signal);
     await this.#run('build', recipe, work, signal);
+    writeNeeds(this.#toolchain, join(work, 'stage', prefix), prefix);
     copyFiles(join(work, 'stage', prefix), join(work, 'library'), [prefix, prefixPlaceholder]);
     if (!recipe.functions.has('programs') || !recipe.functions.has('build')) return;
     // Its programs use the library as any others would.

@@ -207,6 +207,7 @@ class DlopenLinker {
     std::vector<SharedObject*> scope = {&module};
     for (std::size_t i = 0; i < scope.size(); ++i) {
       for (const std::string& path : scope[i]->file.needed.value_or(std::vector<std::string>())) {
+        if (path.ends_with(".a")) continue;  // See archive_needs.h.
         SharedObject* needed = Load(path);
         if (needed == nullptr) return false;
         if (std::ranges::count(scope, needed) == 0) scope.push_back(needed);

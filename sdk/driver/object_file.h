@@ -44,7 +44,8 @@ struct ObjectFile {
   // Positions in `symbols`, in the order in which the functions have to run.
   std::vector<std::size_t> constructors;
   std::vector<std::uint64_t> priorities;  // of `constructors`
-  // Only shared objects have this: the paths of the shared objects that they were linked with.
+  // Only shared objects have this: the paths of the shared objects that they were linked with,
+  // and of the archives that need others (archive_needs.h).
   std::optional<std::vector<std::string>> needed;
 };
 

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "archive_needs.h"
 #include "ir_text.h"
 #include "jobs.h"
 #include "link_step.h"
@@ -91,6 +92,10 @@ struct SharedArchiveParts {
       lines += "needed=" + real_path + "\n";
     } else if (is_archive) {
       std::ranges::move(ReadMembers(path, ReadFile), std::back_inserter(is_whole ? whole : others));
+      if (!ReadArchiveNeeds(path).empty()) {
+        AddOption("-Xlinker");
+        AddOption(kNeedsOfOption + ("=" + real_path));
+      }
     } else if (object && object->needed) {
       AddOption(real_path);
     } else {

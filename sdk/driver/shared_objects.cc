@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "archive_needs.h"
 #include "dlopen_modules.h"
 #include "jobs.h"
 #include "link_step.h"
@@ -66,8 +67,10 @@ std::string SharedObjectLink::Prepare(std::vector<std::string>& arguments) {
     return "";
   }
   AddSharedLibraries(arguments);
-  const std::string problem = AddModules(arguments);
-  return is_partial || !problem.empty() ? problem : AddSharedArchives(arguments);
+  std::string problem = AddModules(arguments);
+  if (is_partial || !problem.empty()) return problem;
+  AddNeededArchives(arguments);
+  return AddSharedArchives(arguments);
 }
 
 std::vector<std::string> SharedObjectLink::LeaveOutBrokenMembers(
@@ -153,6 +156,8 @@ void SharedObjectLink::PrepareSharedObject(std::vector<std::string>& arguments) 
       needed_.push_back(CanonicalPath(path));
     } else if (!IsInLibraries(path, libraries_)) {  // A program has one C library.
       kept.push_back(argument);
+      // The program links what that needs, since other shared objects may need it too.
+      if (!ReadArchiveNeeds(path).empty()) needed_.push_back(CanonicalPath(path));
     }
   }
   kept.insert(kept.end(), {"--relocatable", "-o", shared_object_});
@@ -181,9 +186,34 @@ void SharedObjectLink::AddSharedLibraries(std::vector<std::string>& arguments) c
   }
   for (std::size_t i = 0; i < shared.size(); ++i) {  // NOLINT(modernize-loop-convert): it grows.
     for (const std::string& path : NeededBy(shared[i]).value_or(std::vector<std::string>())) {
-      if (is_new(path)) arguments.insert(arguments.end(), {"--start-lib", path, "--end-lib"});
+      if (!path.ends_with(".a") && is_new(path))
+        arguments.insert(arguments.end(), {"--start-lib", path, "--end-lib"});
     }
   }
+}
+
+void SharedObjectLink::AddNeededArchives(std::vector<std::string>& arguments) const {
+  const std::vector<std::string> inputs = InputFiles(arguments, libraries_);
+  // Shared archives and shared objects contain members of these.
+  std::vector<std::string> copied = TakeOptions(arguments, kNeedsOfOption);
+  for (const std::vector<std::string>* files : {&inputs, &modules_}) {
+    for (const std::string& file : *files) {
+      for (const std::string& path : NeededBy(file).value_or(std::vector<std::string>()))
+        if (path.ends_with(".a")) copied.push_back(path);
+    }
+  }
+  std::vector<std::string> users = inputs;
+  // A library may have been built with another prefix.
+  for (const std::string& path : copied)
+    users.push_back(IsFile(path) ? path : FindLibrary(":" + BaseName(path), false));
+  // An archive in another prefix needs its own neighbors, not those of the default prefix.
+  std::vector<std::string> directories = directories_;
+  std::erase_if(directories, [this](const std::string& directory) {
+    return directory == configuration_.prefix + "/lib/" || IsInLibraries(directory, libraries_);
+  });
+  const std::vector<std::string> missing = MissingArchives(users, inputs, directories);
+  if (!missing.empty()) arguments.emplace_back("--no-whole-archive");
+  arguments.insert(arguments.end(), missing.begin(), missing.end());
 }
 
 // Returns the path of a shared archive's copy for --whole-archive; empty for any other file.
@@ -259,6 +289,7 @@ std::string SharedObjectLink::AddModules(std::vector<std::string>& arguments) {
   std::string problem;
   const std::optional<DlopenModules> modules = PrepareDlopenModules(request, read_, problem);
   if (!modules) return problem;
+  modules_ = modules->paths;
 
   for (std::size_t i = 0; i < modules->objects.size(); ++i) {
     // The linker's messages show this name.

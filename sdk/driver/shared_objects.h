@@ -45,6 +45,7 @@ class SharedObjectLink {
   std::optional<std::vector<std::string>> NeededBy(const std::string& path) const;
   void PrepareSharedObject(std::vector<std::string>& arguments);
   void AddSharedLibraries(std::vector<std::string>& arguments) const;
+  void AddNeededArchives(std::vector<std::string>& arguments) const;
   std::string WithoutStaticLibraries(const std::string& path);
   std::string AddSharedArchives(std::vector<std::string>& arguments);
   bool Require(std::span<const std::string> members, bool is_required);
@@ -62,6 +63,7 @@ class SharedObjectLink {
   // The output and its dependencies, if that is a shared object.
   std::string shared_object_;
   std::vector<std::string> needed_;
+  std::vector<std::string> modules_;  // for dlopen()
   std::vector<LibraryConstructor> constructors_;
   int copies_ = 0;
 };

@@ -1,4 +1,4 @@
-// Flags: `pkg-config --static --libs libpng`
+// Flags: -lpng
 #include <png.h>
 
 int main() {

@@ -1,4 +1,4 @@
-// Flags: `pkg-config --libs libpq`
+// Flags: -lpq
 #include <libpq-fe.h>
 
 #include <cstring>
