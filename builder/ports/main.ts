@@ -18,13 +18,14 @@ const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '';
 const prefix = new Prefix(process.env['BACKTAB_PREFIX'] ?? '');
 
 /** The SDK package describes all ports, so that listing them and adding its own need no Bash. */
-function readSdkPorts(): { directory: string; entries: PortEntry[] } | undefined {
+function readSdkPorts(): { directory: string; digest: string; entries: PortEntry[] } | undefined {
   const sdk = existsSync(join(root, 'package-lock.json')) ? undefined : findSdk(root);
   if (sdk === undefined) return undefined;
   const directory = join(sdk.directory, 'ports');
   // cast: written by release/dist/ports.ts.
   return {
     directory,
+    digest: sdk.digest,
     entries: JSON.parse(readFileSync(join(directory, 'index.json'), 'utf8')) as PortEntry[],
   };
 }
@@ -63,16 +64,21 @@ function list(args: readonly string[]): void {
   console.log(formatPorts(entries(), prefix.installed, readSdkPorts() !== undefined));
 }
 
-/** Installs a prebuilt port after its dependencies. Returns false if it was installed before. */
+/** Installs a prebuilt port after its dependencies. Returns false if it is installed and up to date. */
 function addPrebuilt(name: string): boolean {
-  const entry = readSdkPorts()?.entries.find((each) => each.name === name);
+  const sdk = readSdkPorts();
+  const entry = sdk?.entries.find((each) => each.name === name);
   const directory = prebuilt(name);
-  if (entry === undefined || directory === undefined || prefix.installed.includes(name))
-    return false;
+  if (sdk === undefined || entry === undefined || directory === undefined) return false;
   entry.depends.forEach(addPrebuilt);
+  const origin = prefix.originOf(name);
+  // A port that the user has built, with other flags or another recipe, stays.
+  const stays = origin?.key !== undefined || origin?.sdk === sdk.digest;
+  if (stays && prefix.installed.includes(name)) return false;
   // Paths in the files of pkg-config are split at spaces.
   const written = thisPlatform().withSlashes(prefix.directory).replaceAll(' ', '\\ ');
-  prefix.install(name, { about: entry.about, depends: entry.depends }, [[directory, '']], written);
+  const { about, depends } = entry;
+  prefix.install(name, { about, depends, sdk: sdk.digest }, [[directory, '']], written);
   return true;
 }
 

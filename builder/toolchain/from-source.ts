@@ -4,8 +4,10 @@ import { dirname, join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
 import { thisPlatform } from '../platform.ts';
+import { libraryKey } from '../ports/keys.ts';
 import { together } from '../together.ts';
 import { configuration, driverNames, link, linkTools } from './configuration.ts';
+import { markNativeDriver } from './identity.ts';
 import { findLlvm, llvmVariable, oldestLlvm, type Llvm } from './llvm.ts';
 import { installDriver, nativeCompiler } from './native-driver.ts';
 import { installCompilerRt, installRuntime, installSanitizers } from './runtime.ts';
@@ -101,12 +103,14 @@ export function toolchainFromSource(linkSteps: string, options: SourceOptions = 
       const flags = textOf(join(steps.root, 'sdk/setup/target.flags')).match(/^[^#\n].*/gm) ?? [];
       const builtins = await sysroot.findBuiltins(steps, llvm);
       const text = configuration(llvm, steps.path(), builtins, linkSteps, flags.join(' '));
-      if (textOf(steps.path('driver.conf')) === text) return;
-      for (const name of driverNames.slice(1)) link('backtab-c++', steps.path('bin', name));
-      linkTools(llvm, steps.path());
-      // The toolchain may have come from the SDK package before.
-      steps.remove('stamps/sdk');
-      fs.writeFileSync(steps.path('driver.conf'), text);
+      if (textOf(steps.path('driver.conf')) !== text) {
+        for (const name of driverNames.slice(1)) link('backtab-c++', steps.path('bin', name));
+        linkTools(llvm, steps.path());
+        // The toolchain may have come from the SDK package before.
+        steps.remove('stamps/sdk');
+        fs.writeFileSync(steps.path('driver.conf'), text);
+      }
+      markNativeDriver(steps.path(), libraryKey(steps.root, steps.path()));
     },
   };
 }

@@ -6,13 +6,16 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { digest } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { thisPlatform, type Platform } from '../platform.ts';
 import { configuration, driverNames, linkTools } from './configuration.ts';
+import { identityFile } from './identity.ts';
 import type { Llvm } from './llvm.ts';
 import { withLock } from './lock.ts';
 import { expectsSdk, findSdk, sdkIsMissing } from './sdk-package.ts';
 import { textOf } from './steps.ts';
+import { versionOf } from './sysroot.ts';
 import { chooseLlvm, installWasmLlvm, wasmLlvmDirectory } from './wasm-llvm.ts';
 
 /** Written last. Its first line is the digest of the package. */
@@ -23,6 +26,7 @@ const copied = ['sysroot', 'runtime', 'builtins', 'driver', 'licenses', 'version
 /** What an earlier set-up of either kind may have left. The prefix is the user's, and stays. */
 const replaced = [
   stampFile,
+  identityFile,
   ...driverNames.map((name) => `bin/${name}`),
   ...['compiler', 'compiler-rt', 'driver', 'runtime', 'sanitizer', 'sysroot'].map(
     (name) => `stamps/${name}`,
@@ -46,19 +50,23 @@ export function checkToolchain(root: string, toolchain: string): void {
   );
 }
 
-/** Writes the commands that build systems call. */
-function writeCommands(llvm: Llvm, toolchain: string, platform: Platform): void {
+/** Writes the commands that build systems call, with the identity that identity.ts describes. */
+function writeCommands(llvm: Llvm, toolchain: string, platform: Platform, identity: string): void {
+  writeFileSync(join(toolchain, identityFile), identity);
   const bin = join(toolchain, 'bin');
   const driver = JSON.stringify(pathToFileURL(join(toolchain, 'driver/driver.mjs')).href);
   for (const name of driverNames) {
     // This is valid as CommonJS and as an ES module: a package.json further up may ask for either.
     const script = `#!/usr/bin/env node
+// toolchain ${identity}
 import(${driver}).then(({ compile }) => {
   process.exitCode = compile(${JSON.stringify(toolchain)}, '${name}', process.argv.slice(2));
 });
 `;
-    for (const [file, text] of Object.entries({ [name]: script, ...platform.commandShims(name) })) {
-      writeFileSync(join(bin, file), text, { mode: 0o755 });
+    writeFileSync(join(bin, name), script, { mode: 0o755 });
+    for (const [file, text] of Object.entries(platform.commandShims(name))) {
+      // After the command, a comment would reset its exit status.
+      writeFileSync(join(bin, file), `@rem toolchain ${identity}\r\n${text}`, { mode: 0o755 });
     }
   }
   if (platform.runsShellScripts) linkTools(llvm, toolchain);
@@ -111,7 +119,9 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
   const flags = readFileSync(join(sdk.directory, 'driver/flags'), 'utf8').trim();
   const more = llvm.generated === undefined ? '' : 'single-process=1\n';
   const text = configuration(llvm, toolchain, builtins, linkSteps, flags) + more;
-  const stamp = `${sdk.digest}\n${llvm.version}\n${text}`;
+  // The banner also tells a distribution's builds of one version apart.
+  const version = llvm.generated === undefined ? versionOf(llvm.tools.clang) : llvm.version;
+  const stamp = `${sdk.digest}\n${version}\n${text}`;
   checkOwnership(toolchain);
   for (const part of ['stamps', 'bin']) mkdirSync(join(toolchain, part), { recursive: true });
   await withLock(join(toolchain, 'setup.pid'), async () => {
@@ -129,7 +139,7 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
       }
       await installWasmLlvm(llvm, join(linkSteps, 'wasm-llvm.mjs'));
       writeFileSync(join(toolchain, 'driver.conf'), text);
-      writeCommands(llvm, toolchain, platform);
+      writeCommands(llvm, toolchain, platform, digest(sdk.digest, version));
       tryCompiler(llvm, toolchain);
     } catch (error) {
       remove(toolchain, replaced);

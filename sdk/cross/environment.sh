@@ -69,11 +69,14 @@ export_binary_tools() {
 }
 
 generate_tools() {
-  local tool
+  local tool identity=''
+  # ccache and sccache recognize a compiler by its file.
+  [ ! -e "$toolchain/stamps/identity" ] || identity=$(<"$toolchain/stamps/identity")
   # sdk/cmake/Platform knows the compilers by these names.
   for tool in cc:gcc c++:g++; do
     generate "bin/backtab-${tool%:*}" <<END
 #!/usr/bin/env bash
+# toolchain $identity
 compiler=$toolchain/bin/$triple-${tool#*:} prefix=$prefix cross=$cross
 $(<"$cross_sources/compiler.sh")
 END

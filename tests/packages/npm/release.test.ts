@@ -116,7 +116,12 @@ test('a toolchain of another SDK is refused, and one survives its package', asyn
     (await backtab('cc', 'a.c')).stderr,
     /belongs to another version .* npx backtab setup/,
   );
+  const compiler = () => readFileSync(join(toolchain, 'bin/backtab-cc'), 'utf8');
+  const earlier = compiler();
   await project.run('backtab', 'setup');
+  assert.notEqual(compiler(), earlier, "vcpkg and ccache look at the compiler's file");
+  assert.equal((await backtab('port', 'add', 'zlib')).stderr, '', 'the port is replaced');
+  assert.match((await backtab('port', 'add', 'zlib')).stderr, /already installed/);
 
   rmSync(join(cwd, 'node_modules'), { recursive: true });
   rmSync(join(toolchain, 'components'), { recursive: true });
