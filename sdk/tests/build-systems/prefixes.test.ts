@@ -1,6 +1,7 @@
 /** Where CMake finds libraries. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { assumption } from '../../../tests/support/assumption.ts';
 import { drivers } from '../../../tests/support/sdk.ts';
 import { heading, Project, setups } from './support.ts';
 
@@ -28,6 +29,15 @@ pkg_check_modules(one inside)
 pkg_check_modules(two native)
 message(STATUS "pkg-config \${one_FOUND}/\${two_FOUND}")`;
 
+const watched = assumption(
+  'a search calls variable_watch before it reads its paths',
+  'sdk/cmake/prefixes.cmake',
+);
+const replaced = assumption(
+  'a replaced command survives as _NAME',
+  'sdk/cmake/vendored-headers.cmake',
+);
+
 for (const setup of setups) {
   test(`named prefixes are searched, unless they are native (${setup.name})`, async (t) => {
     const project = new Project(t, { 'CMakeLists.txt': lists, 'a.c': 'int a;' }, setup.isNew);
@@ -52,11 +62,15 @@ find_path(${name}_header ${name}.h)`,
       `-Droot_ROOT=${project.path('root')}`,
     );
     for (const name of usable)
-      assert.match(output, new RegExp(`found ${name} 1 .*/lib${name}\\.a .*/${name}/include\n`));
+      assert.match(
+        output,
+        new RegExp(`found ${name} 1 .*/lib${name}\\.a .*/${name}/include\n`),
+        watched,
+      );
     assert.match(output, /not searching .*native, because .*libnative\.a was not compiled/);
     assert.match(output, /found native 0/);
-    assert.match(output, /own (\/.*) \1\/a\.c\n/);
+    assert.match(output, /own (\/.*) \1\/a\.c\n/, replaced);
     assert.match(output, /others library-NOTFOUND header-NOTFOUND GTest_DIR-NOTFOUND/);
-    if (setup.isWrapped) assert.match(output, /pkg-config 1\/\n/);
+    if (setup.isWrapped) assert.match(output, /pkg-config 1\/\n/, watched);
   });
 }

@@ -1,5 +1,6 @@
 /** The first of `setupFiles` that `forJest` adds. Jest awaits what such a file exports. */
 import { Connection } from './connection.ts';
+import { isGuardOff, REPLACED } from './guard/guard.ts';
 import { CONFIGURATION_KEY, OWNER_VARIABLE, TestFile } from './test-file.ts';
 
 export default async function setUp(): Promise<void> {
@@ -7,6 +8,12 @@ export default async function setUp(): Promise<void> {
   if (typeof json !== 'string')
     throw new Error(
       "Jest's globals have replaced those of forJest; give yours to forJest in its second argument",
+    );
+  // The guard leaves one of two variables, unless it has not found Jest's runner or another one is in use.
+  if (!(REPLACED in process.env) && !isGuardOff(process.env) && !isGuardOff(globalThis))
+    process.stderr.write(
+      "backtab: this Jest or its runner is not guarded, so a test without forJest's set-up files can reach your own " +
+        "database; use a tested version with its default runner, or accept that with globals: { BACKTAB_TEST_GUARD: 'off' }\n",
     );
   // cast: `forJest` has written it.
   const given = JSON.parse(json) as object;

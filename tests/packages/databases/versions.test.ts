@@ -309,6 +309,16 @@ for (const version of ['29.0.0', newest.jest]) {
       );
     });
 
+    const guarded =
+      "jest-config is loaded under its known path, and tests pass jest-runner's runTests";
+    test(assumption(guarded, 'shim/src/test-runners/guard/jest-guard.ts'), async (t) => {
+      const warning = /backtab: this Jest or its runner is not guarded/;
+      assert.doesNotMatch(await run(t, { ...jestConfig(SERVERS), ...deletes }, 'jest'), warning);
+      const moved = `import { createRequire } from 'node:module'; const { cache } = createRequire(import.meta.url);
+        for (const path in cache) if (path.includes('jest-config')) delete cache[path];`;
+      assert.match(await run(t, { ...jestConfig(SERVERS, moved), ...deletes }, 'jest'), warning);
+    });
+
     test('a project without servers is refused, unless it opts out', async (t) => {
       const config =
         jestFile(`{ projects: [forJest(${SERVERS}, only('plain')), only('deletes'), only('strays'),
