@@ -101,7 +101,7 @@ file(TOUCH \${CURRENT_PACKAGES_DIR}/share/answer/copyright)`,
     VCPKG_MAX_CONCURRENCY: '1',
     X_VCPKG_ASSET_SOURCES: 'clear;x-block-origin',
   });
-  await checkUpgrade(project, 'vcpkg', /Building answer:/);
+  await checkUpgrade(project, 'vcpkg', /Building answer\b/);
 });
 
 test('Conan builds a dependency with the profile, once for each toolchain', async (t) => {
