@@ -95,7 +95,8 @@ static void *AllocateSealed(void *(*allocate)(size_t, size_t), size_t first, siz
   if (!is_initialized(gm)) dlfree(dlmalloc(1));
   void *block = allocate(first, SizeWithSeal(size));
   if (!block && ReleaseAll()) block = allocate(first, SizeWithSeal(size));
-  if (block) *PlaceOfSeal(block) = SealOf(block);
+  if (!block) return Fail(ENOMEM);
+  *PlaceOfSeal(block) = SealOf(block);
   return block;
 }
 
@@ -108,11 +109,11 @@ static void *AllocateArray(size_t count, size_t size) {
 }
 
 weak void *aligned_alloc(size_t alignment, size_t size) {
-  return AllocateSealed(AllocateAligned, alignment, size);
+  return alignment & (alignment - 1) ? Fail(EINVAL) : AllocateSealed(dlmemalign, alignment, size);
 }
 
 weak void *memalign(size_t alignment, size_t size) {
-  return AllocateSealed(dlmemalign, alignment, size);
+  return alignment > kLargestAlignment ? Fail(EINVAL) : AllocateSealed(dlmemalign, alignment, size);
 }
 
 weak int posix_memalign(void **result, size_t alignment, size_t size) {

@@ -45,6 +45,14 @@ test('freed small blocks stay available, and a double free ends the program', as
   assert.match(JSON.stringify(twice), /DoubleFreeOrCorruption/, claim);
 });
 
+for (const heap of [[], ['-fsimulation'], ['-fsanitize=address']]) {
+  test(`an allocation that fails sets errno ${heap.join()}`, async (t) => {
+    const program = await build(t, 'failed_allocations.c', ['-fno-builtin', ...heap]);
+    const env = { ASAN_OPTIONS: 'allocator_may_return_null=1' };
+    assert.equal((await runProgram(program, { env })).stdout, 'kept kept\n');
+  });
+}
+
 test("a child in its parent's instance abandons the cached blocks", async (t) => {
   const program = join(temporaryDirectory(t), 'program');
   const source = join(programs, 'inherited_blocks.c');

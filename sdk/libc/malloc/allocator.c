@@ -78,13 +78,14 @@ static void *AllocateZeros(size_t count, size_t size) {
   return block;
 }
 
-static void *AllocateAligned(size_t alignment, size_t size) {
-  if (alignment & (alignment - 1)) {
-    errno = EINVAL;
-    return NULL;
-  }
-  return dlmemalign(alignment, size);
+// dlmalloc does not set errno if a size overflows when it is rounded up.
+static void *Fail(int error) {
+  errno = error;
+  return NULL;
 }
+
+// memalign rounds other alignments up to a power of two.
+static const size_t kLargestAlignment = SIZE_MAX / 2 + 1;
 
 #include "cache.inc"
 

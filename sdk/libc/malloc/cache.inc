@@ -46,16 +46,17 @@ static size_t AbandonCache(void) {
   return size;
 }
 
-// Evaluates a call of dlmalloc, which returns null if it cannot allocate `size` bytes.
-#define BEHIND_CACHE(size, call)               \
-  ({                                           \
-    is_cache_off = false;                      \
-    if ((size) >= kLargeRequest) EmptyCache(); \
-    void *allocated;                           \
-    do {                                       \
-      allocated = (call);                      \
-    } while (!allocated && EmptyCache());      \
-    allocated;                                 \
+// Evaluates a call of dlmalloc, which returns null if it cannot allocate `size` bytes. No block is
+// larger than PTRDIFF_MAX, and dlrealloc would round a size near SIZE_MAX up to 0.
+#define BEHIND_CACHE(size, call)                         \
+  ({                                                     \
+    is_cache_off = false;                                \
+    if ((size) >= kLargeRequest) EmptyCache();           \
+    void *allocated;                                     \
+    do {                                                 \
+      allocated = (size) <= PTRDIFF_MAX ? (call) : NULL; \
+    } while (!allocated && EmptyCache());                \
+    allocated ? allocated : Fail(ENOMEM);                \
   })
 
 // The backtrace shows this name. abort could run a signal handler, which the allocator must not.
@@ -106,11 +107,12 @@ static void *CachedRealloc(void *block, size_t size) {
 
 static void *CachedMemalign(size_t alignment, size_t size) {
   if (alignment <= MALLOC_ALIGNMENT) return CachedMalloc(size);
+  if (alignment > kLargestAlignment) return Fail(EINVAL);
   return BEHIND_CACHE(size, dlmemalign(alignment, size));
 }
 
 static void *CachedAlignedAlloc(size_t alignment, size_t size) {
-  return BEHIND_CACHE(size, AllocateAligned(alignment, size));
+  return alignment & (alignment - 1) ? Fail(EINVAL) : CachedMemalign(alignment, size);
 }
 
 static int CachedPosixMemalign(void **result, size_t alignment, size_t size) {
