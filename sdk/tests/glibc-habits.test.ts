@@ -3,7 +3,14 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { root, run, runOk, runProgram, temporaryDirectory } from '../../tests/support/sdk.ts';
+import {
+  build,
+  root,
+  run,
+  runOk,
+  runProgram,
+  temporaryDirectory,
+} from '../../tests/support/sdk.ts';
 
 test("the wrappers give glibc's strerror_r to a source that needs it, but not to a check", async (t) => {
   const cwd = temporaryDirectory(t);
@@ -21,3 +28,15 @@ int main() { char buffer[4]; puts(strerror_r(2, buffer, sizeof buffer)); }`;
   const { stderr } = await run(join(root, 'backtab'), ['make', 'conftest.o'], { cwd });
   assert.match(stderr, /no matching function for call to 'puts'/);
 });
+
+for (const language of ['c', 'c++']) {
+  test(`assert_perror follows NDEBUG at each inclusion in ${language}`, async (t) => {
+    const program = await build(t, 'assert_perror.c', [`-x${language}`]);
+    const { stderr, outcome } = await runProgram(program);
+    const message =
+      ': lock.c:42: int main(int, char **): Unexpected error: No such file or directory.\n';
+    assert.equal(stderr.slice(-message.length), message);
+    assert.equal(outcome.kind, 'trap');
+    assert.match((await runProgram(program, { args: ['x > 0'] })).stderr, /failed: x > 0 .*: 7/);
+  });
+}

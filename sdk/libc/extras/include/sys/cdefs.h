@@ -2,15 +2,12 @@
 #ifndef BACKTAB_SYS_CDEFS_H
 #define BACKTAB_SYS_CDEFS_H
 
+#include <bits/linkage.h>
 #include <features.h>
 
 #ifdef __cplusplus
-#define __BEGIN_DECLS extern "C" {
-#define __END_DECLS }
 #define __THROW noexcept
 #else
-#define __BEGIN_DECLS
-#define __END_DECLS
 #define __THROW
 #endif
 
