@@ -44,8 +44,8 @@ class Decoder {
 
   std::string_view Take(uint64_t size) {
     if (size > rest_.size()) return Fail();
-    const std::string_view taken = rest_.substr(0, size);
-    rest_.remove_prefix(size);
+    const std::string_view taken = rest_.substr(0, static_cast<size_t>(size));
+    rest_.remove_prefix(taken.size());
     return taken;
   }
   // A number of at most 8 bytes. Values above `max` are not valid.

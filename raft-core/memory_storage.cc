@@ -14,7 +14,7 @@ MemoryStorage::MemoryStorage(const ConfState& first_members)
 Status MemoryStorage::TermOf(Index index, Term* term) const {
   if (index < base_.index) return Status(StatusCode::kCompacted);
   if (index > LastIndex()) return Status(StatusCode::kUnavailable);
-  *term = index == base_.index ? base_.term : entries_[index - FirstIndex()].term;
+  *term = index == base_.index ? base_.term : entries_[Offset(index)].term;
   return Status::Ok();
 }
 
@@ -25,7 +25,7 @@ Status MemoryStorage::Entries(Index from, Index to, uint64_t max_bytes,
   if (to > LastIndex().Next()) return Status(StatusCode::kUnavailable);
   uint64_t bytes = 0;
   for (Index index = from; index < to; index = index.Next()) {
-    const Entry& entry = entries_[index - FirstIndex()];
+    const Entry& entry = entries_[Offset(index)];
     bytes += entry.EncodedSize();
     if (index != from && bytes > max_bytes) break;
     entries->push_back(entry);
@@ -43,7 +43,7 @@ void MemoryStorage::Append(const std::vector<Entry>& entries) {
     if (entry.index <= base_.index) continue;
     RAFT_CHECK(entry.index <= LastIndex().Next(), "gap: last ", LastIndex(), ", next ",
                entry.index);
-    entries_.resize(entry.index - FirstIndex());
+    entries_.resize(Offset(entry.index));
     entries_.push_back(entry);
   }
 }

@@ -37,6 +37,9 @@ class MemoryStorage : public Storage {
   Status Compact(Index index);
 
  private:
+  // The place in entries_. REQUIRES: FirstIndex() <= index <= LastIndex().Next().
+  size_t Offset(Index index) const { return static_cast<size_t>(index - FirstIndex()); }
+
   HardState hard_state_;
   SnapshotRef snapshot_;
   // What precedes entries_: the end of the snapshot or of the last compaction.

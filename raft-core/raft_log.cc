@@ -100,7 +100,7 @@ std::optional<Index> RaftLog::AppendIfMatches(LogPosition previous,
   if (conflict != Index()) {
     RAFT_CHECK(conflict > committed_, "entry ", conflict,
                " conflicts with a committed one: ", Describe());
-    const uint64_t known = conflict - previous.index.Next();
+    const auto known = static_cast<size_t>(conflict - previous.index.Next());
     unstable_.TruncateAndAppend(entries.data() + known, entries.size() - known);
   }
   CommitTo(std::min(commit, last_new));

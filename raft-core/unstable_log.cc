@@ -10,7 +10,7 @@ std::optional<Term> UnstableLog::TermOf(Index index) const {
     return std::nullopt;
   }
   if (index - offset_ >= entries_.size()) return std::nullopt;
-  return entries_[index - offset_].term;
+  return At(index).term;
 }
 
 void UnstableLog::AcceptInProgress() {
@@ -68,7 +68,7 @@ void UnstableLog::TruncateAndAppend(const Entry* entries, size_t count) {
     offset_in_progress_ = from;
   } else if (from < end) {
     logger_->Log(LogLevel::kInfo, "truncate the unstable entries before index ", from);
-    entries_.resize(from - offset_);
+    entries_.resize(static_cast<size_t>(from - offset_));
     offset_in_progress_ = std::min(offset_in_progress_, from);
   }
   entries_.insert(entries_.end(), entries, entries + count);

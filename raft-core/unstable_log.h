@@ -34,11 +34,11 @@ class UnstableLog {
   std::optional<Term> TermOf(Index index) const;
 
   // The entry. REQUIRES: offset() <= index < offset() + size().
-  const Entry& At(Index index) const { return entries_[index - offset_]; }
+  const Entry& At(Index index) const { return entries_[static_cast<size_t>(index - offset_)]; }
 
   // What is to be written and is not being written. Valid until the log changes.
   std::span<const Entry> NextEntries() const {
-    return std::span(entries_).subspan(offset_in_progress_ - offset_);
+    return std::span(entries_).subspan(static_cast<size_t>(offset_in_progress_ - offset_));
   }
   SnapshotRef NextSnapshot() const { return snapshot_in_progress_ ? nullptr : snapshot_; }
   // Takes note that everything at hand is being written.

@@ -168,7 +168,7 @@ Status DurableStorage::Entries(Index from, Index to, uint64_t max_bytes,
     }
   }
   for (Index index = std::max(from, recent); index < to; index = index.Next()) {
-    const Entry& entry = recent_[index - recent];
+    const Entry& entry = recent_[static_cast<size_t>(index - recent)];
     if (!batch.Takes(entry.data.size())) break;
     batch.Add(entry);
   }

@@ -25,13 +25,18 @@ uint64_t SegmentSequence(std::string_view name) {
   return NumberOf(kSegmentPrefix, name).value_or(0);
 }
 
+// The smaller of the two, which fits a size_t of 32 bits too.
+size_t AtMost(size_t limit, uint64_t value) {
+  return static_cast<size_t>(std::min<uint64_t>(limit, value));
+}
+
 // Applies what the next segment says to the log so far.
 void Join(const Segment& segment, LogContent* log) {
   const LogPosition& previous = segment.header.previous;
   LogTerms& terms = log->terms;
   if (!log->segments.empty() && terms.Contains(previous)) {
     const uint64_t replaced = terms.last().index - previous.index;
-    log->entries.resize(log->entries.size() - std::min<uint64_t>(log->entries.size(), replaced));
+    log->entries.resize(log->entries.size() - AtMost(log->entries.size(), replaced));
     terms.Truncate(previous.index);
   } else {
     terms = LogTerms(previous);
@@ -80,8 +85,7 @@ Status ReadLog(Env* env, const std::string& directory, LogContent* content, uint
     status = ReadFile(env, path, &bytes);
     if (status.ok()) status = CheckSegmentVersion(path, bytes);
     if (!status.ok()) return status;
-    if (counted_end.has_value())
-      bytes.resize(std::min<uint64_t>(bytes.size(), counted_end->offset));
+    if (counted_end.has_value()) bytes.resize(AtMost(bytes.size(), counted_end->offset));
     const bool readable =
         DecodeSegment(bytes, &segment) && segment.header.sequence == SegmentSequence(names[i]);
     if (!readable || segment.IsCorrupt() || segment.end != counted_end.value_or(segment.end)) {
@@ -243,7 +247,8 @@ Status Log::WriteSegment(const SegmentHeader& header, const std::vector<Entry>& 
 void Log::Prepare(uint64_t end, uint64_t size) {
   if (end <= prepared_ || end >= options_.segment_size) return;
   if (size > options_.prepared_bytes / kPreparedBatches) return;
-  const uint64_t room = std::min(options_.prepared_bytes, options_.segment_size - end);
+  const size_t room =
+      AtMost(SIZE_MAX, std::min(options_.prepared_bytes, options_.segment_size - end));
   file_->Prepare(end, room);
   prepared_ = end + room;
 }
@@ -259,8 +264,9 @@ Status Log::RewriteSegment(const LogContent& content) {
       segment.terms.last().index != content.LastIndex()) {
     return Checked(Status(StatusCode::kCorruption, Cat(path, " has changed since it was read")));
   }
+  bytes.resize(AtMost(bytes.size(), segment.end.offset));
   status = directory_->env()->Open(path, OpenMode::kWrite, &file);
-  if (status.ok()) status = file->Write(0, std::string_view(bytes).substr(0, segment.end.offset));
+  if (status.ok()) status = file->Write(0, bytes);
   if (status.ok()) status = file->Sync();
   // The file may have got its name just now.
   if (status.ok()) status = directory_->env()->SyncDirectory(directory_->path());

@@ -66,7 +66,8 @@ std::optional<RecordHeader> DecodeRecordHeader(std::string_view bytes, uint32_t 
 bool TakeRecord(std::string_view content, uint32_t seed, Segment* segment) {
   SegmentPoint end = segment->end;
   Record record;
-  if (!DecodeRecord(content.substr(end.offset), seed, &end, &record)) return false;
+  if (!DecodeRecord(content.substr(static_cast<size_t>(end.offset)), seed, &end, &record))
+    return false;
   if (record.type.has_value()) {
     if (record.index != segment->terms.last().index.Next()) return false;
     segment->entries.push_back({record.term, record.index, *record.type, Bytes(record.body)});
@@ -121,7 +122,7 @@ void RecordEncoder::Add(const Mark& mark, Index last) {
 
 void RecordEncoder::AddRecord(uint8_t type, Term term, Index index, std::string_view body) {
   RAFT_CHECK(body.size() <= std::numeric_limits<uint32_t>::max(), body.size(), " bytes");
-  const std::string padding(PaddedSize(body.size()) - body.size(), '\0');
+  const std::string padding(static_cast<size_t>(PaddedSize(body.size()) - body.size()), '\0');
   const size_t start = bytes_->size();
   // The checksum of what follows takes the place of this one.
   AppendUnsigned(0, 4, bytes_);
@@ -150,7 +151,8 @@ bool DecodeRecord(std::string_view content, uint32_t seed, SegmentPoint* place, 
   content.remove_prefix(kRecordHeaderSize);
   const uint64_t padded_size = PaddedSize(header->size);
   if (content.size() < padded_size) return false;
-  if (Crc32c(content.substr(0, padded_size)) != header->body_checksum) return false;
+  content = content.substr(0, static_cast<size_t>(padded_size));
+  if (Crc32c(content) != header->body_checksum) return false;
   *record = {std::nullopt, header->term, header->index, content.substr(0, header->size),
              header->durable};
   if (header->IsEntry()) {
@@ -179,7 +181,8 @@ bool DecodeSegment(std::string_view content, Segment* segment) {
   while (TakeRecord(content, seed, segment)) {
   }
   segment->last_mentioned = segment->terms.last().index;
-  for (size_t offset = segment->end.offset; offset < content.size(); offset += kAlignment) {
+  for (auto offset = static_cast<size_t>(segment->end.offset); offset < content.size();
+       offset += kAlignment) {
     const std::optional<RecordHeader> record = DecodeRecordHeader(content.substr(offset), seed);
     if (!record.has_value()) continue;
     segment->durable = std::max(segment->durable, record->durable);

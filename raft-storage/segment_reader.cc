@@ -64,7 +64,8 @@ Status SegmentReader::Decode(std::string_view bytes, Index from, Index to, Place
   while (place->index < to) {
     Record record;
     SegmentPoint next = place->point;
-    if (!DecodeRecord(bytes.substr(next.offset - start), seed_, &next, &record)) break;
+    const std::string_view rest = bytes.substr(static_cast<size_t>(next.offset - start));
+    if (!DecodeRecord(rest, seed_, &next, &record)) break;
     if (record.type.has_value()) {
       if (record.index != place->index) return Damaged(*place);
       if (record.index >= from) {

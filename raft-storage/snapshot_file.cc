@@ -174,7 +174,7 @@ Status SnapshotReader::Read(std::string* chunk) {
   if (header.size() < kChunkHeaderSize) return Damaged();
   const std::string_view size = std::string_view(header).substr(0, 4);
   if (ReadUnsigned(size) > kMaxChunkSize) return Damaged();
-  status = file_->Read(offset_ + kChunkHeaderSize, ReadUnsigned(size), chunk);
+  status = file_->Read(offset_ + kChunkHeaderSize, static_cast<size_t>(ReadUnsigned(size)), chunk);
   if (!status.ok()) return status;
   const uint32_t checksum = ChunkChecksum(size, *chunk, chain_);
   if (checksum != ReadUnsigned(std::string_view(header).substr(4))) return Damaged();

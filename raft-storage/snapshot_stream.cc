@@ -36,7 +36,7 @@ Status SnapshotSender::Read() {
   }
   while (true) {
     const uint64_t skipped = std::min<uint64_t>(next_offset_ - offset_, buffer_.size());
-    buffer_.erase(0, skipped);
+    buffer_.erase(0, static_cast<size_t>(skipped));
     offset_ += skipped;
     if (buffer_.size() >= piece_bytes_) return Status::Ok();
     std::string chunk;

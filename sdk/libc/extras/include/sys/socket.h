@@ -11,10 +11,13 @@
 #define SOL_UDP 17
 
 /* musl's macro compares signed with unsigned, which fails a build with -Wextra -Werror. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wsign-compare"
 static __inline struct cmsghdr *__next_cmsghdr(const struct msghdr *__message,
                                                const struct cmsghdr *__header) {
   return CMSG_NXTHDR(__message, __header);
 }
+#pragma GCC diagnostic pop
 #undef CMSG_NXTHDR
 #define CMSG_NXTHDR(message, header) __next_cmsghdr(message, header)
 
