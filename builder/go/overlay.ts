@@ -54,8 +54,6 @@ const edits: readonly (readonly [file: string, pattern: RegExp, replacement: str
   ['runtime/stack.go', /!canPreemptM\(thisg\.m\)/, '$& || !gp.preempt'],
   // The kernel chooses the heap's addresses.
   ['runtime/malloc.go', /isSbrkPlatform/g, 'true'],
-  // The kernel knows the names of nodes.
-  ['net/dnsclient_unix.go', /r\.exchange\(/, 'r.ask('],
 ];
 
 /** The files that the go command selects for Linux on a processor. */

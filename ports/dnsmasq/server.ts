@@ -51,7 +51,7 @@ function recipe(options: DnsmasqOptions): Recipe {
   const { port = 53, hosts = {} } = options;
   const records = Object.entries(hosts).map(([name, ip]) => `--host-record=${name},${ip}`);
   const { config = '', args = [], files = {} } = options;
-  // The node's own /etc/resolv.conf names no real server. The flag would override the user's file too.
+  // The node's own /etc/resolv.conf would name dnsmasq itself. The flag overrides a user's file too.
   const hasResolvFile =
     '/etc/resolv.conf' in files ||
     /^\s*resolv-file\s*=/m.test(config) ||

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { readFailureFile, simulation } from '../../shim/src/sim/index.ts';
+import { hasFailed } from '../../shim/src/sim/result.ts';
 import {
   build,
   drivers,
@@ -27,6 +29,21 @@ test("names come from the disk's /etc/hosts, and then from the host", async (t) 
     '10.9.9.9',
     '',
   ]);
+});
+
+test('DNS queries find nodes, except under the rules of earlier failure files', async (t) => {
+  const program = readFileSync(await build(t, 'own_resolver.c'));
+  const nodes = [{ name: 'db', program, args: ['DB.', 'absent'] }];
+  const sim = await simulation({ nodes, faults: [] });
+  const first = await sim.run(1);
+  assert(hasFailed(first));
+  const file = await sim.failureFile(first);
+  const replay = async (text: string) =>
+    (await simulation(await readFailureFile(text).options())).run(1);
+  assert.equal((await replay(file)).hash, first.hash);
+  assert.match(JSON.stringify(first), /DB\.: 10\.0\.0\.1.*absent: Host not found/);
+  const earlier = await replay(file.replace(/"version": \d+/, '"version": 3'));
+  assert.match(JSON.stringify(earlier), /DB\.: Try again/);
 });
 
 test('a TCP program runs in another host, and links no other sockets and no files', async (t) => {

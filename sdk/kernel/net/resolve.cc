@@ -1,5 +1,5 @@
-// A call that Linux does not have: the C library asks the host's resolver with it, since a node has
-// no DNS server.
+// A call that Linux does not have: the C library asks the host's resolver with it, so that
+// getaddrinfo needs no UDP and works in other hosts.
 
 #include "fs/utf8.h"
 #include "host/network.h"

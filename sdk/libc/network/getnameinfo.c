@@ -1,5 +1,5 @@
-// musl's getnameinfo without its DNS query: a node has no DNS server, so only /etc/hosts gives
-// addresses their names.
+// musl's getnameinfo without its DNS query: only /etc/hosts gives addresses their names, since a
+// node's name server knows no others.
 
 #include <resolv.h>
 

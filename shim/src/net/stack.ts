@@ -12,13 +12,14 @@ import type { Carrier, Channel } from './carrier/carrier.ts';
 import { every, within } from '../host/clock.ts';
 import { newCounters } from './counters.ts';
 import { checkDomain, Directory, type DirectoryNode } from './directory/directory.ts';
+import { NameServer } from './dns/name-server.ts';
 import { NetError } from './errors.ts';
 import type { NodeFrame } from './frame.ts';
 import { answerInspections, type StackInfo } from './directory/inspection.ts';
 import type { LockHolder } from '../host/locks.ts';
 import type { Gateway } from './outside/gateway.ts';
 import { Outside, type OutsideOptions } from './outside/outside.ts';
-import { LoopbackServers } from './loopback.ts';
+import { LoopbackServers, NAME_SERVER } from './loopback.ts';
 import { Tunnel } from './outside/tunnel.ts';
 import type { Caller } from './tcp/callers.ts';
 import type { Clients } from './tcp/clients.ts';
@@ -56,6 +57,8 @@ export interface StackOptions {
   readonly locks: LockHolder;
   /** What nodes' names may be followed by; by default `NETWORK.internal`. */
   readonly domain?: string | undefined;
+  /** Whether the stack answers DNS queries, as it does by default. */
+  readonly hasNameServer?: boolean;
   /** Another name or address of a node's web server. */
   readonly clusterSite?: ClusterSiteOptions | undefined;
   /** What the node may bind, connect to and resolve; by default everything in its network. */
@@ -141,6 +144,8 @@ export class Stack {
     this.name = directory?.node.name;
     const loopback = options?.loopback ?? new LoopbackServers();
     this.#clusterSite = options?.clusterSite && new ClusterSite(options.clusterSite);
+    const nameServer =
+      options?.hasNameServer === false ? undefined : new NameServer((name) => this.resolve(name));
     this.#tcp = new TcpLayer(
       host,
       this.#uplink,
@@ -149,8 +154,18 @@ export class Stack {
       outside,
       loopback,
       this.#clusterSite,
+      // A client repeats a query over TCP if the program's own server truncates its answer.
+      () => (this.#udp.isBound(NAME_SERVER) ? undefined : nameServer),
     );
-    this.#udp = new UdpLayer(host, this.#uplink, this.#counters, access, outside, loopback);
+    this.#udp = new UdpLayer(
+      host,
+      this.#uplink,
+      this.#counters,
+      access,
+      outside,
+      loopback,
+      nameServer,
+    );
     if (options?.tunnel !== undefined) {
       this.#tunnel = new Tunnel(host, options.tunnel, (port, caller) => this.call(port, caller));
     }

@@ -241,7 +241,7 @@ export function readFailureFile(text: string): FailureFile {
     }));
     const { failOnChildCrash, expectation } = document;
     const { families, network, processors, timeLimitMs } = document;
-    const rules = document.version < 2 ? 1 : document.version < 3 ? 2 : 3;
+    const rules = ([1, 2, 3] as const).find((each) => document.version <= each) ?? CURRENT_RULES;
     return {
       nodes,
       faults: families,

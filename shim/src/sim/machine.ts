@@ -129,6 +129,7 @@ export class Machine implements SimNode {
     const joining = Stack.create({
       host,
       domain: options.domain,
+      hasNameServer: this.run.setup.rules >= 4,
       clusterSite: options.clusterSite,
       policy: options.policy,
       loopback: new LoopbackServers(options.exposeLoopback),

@@ -46,7 +46,7 @@ test('what cannot be translated is refused, and nodes have names', () => {
     'large file cannot allocate memory',
     ...Array<string>(3).fill('names [10.0.0.1 fd00:b7ab::1] [10.0.0.1] [10.9.9.9] true'),
     'another server true',
-    'canceled operation was canceled',
+    'canceled dial udp 127.0.0.1:53: operation was canceled',
     'done',
   ]);
 });

@@ -37,7 +37,7 @@ test('a gRPC server runs in a tab', async (t) => {
   await server.printed(/^listening/);
 
   await t.test('a client in another tab makes each kind of call', async () => {
-    const client = ['--env', 'GRPC_DNS_RESOLVER=native', ...node('client'), 'server:50051'];
+    const client = [...node('client'), 'server:50051'];
     const { stdout, stderr, status } = await tool.run(client);
     const expected = `root: 7
 root: negative

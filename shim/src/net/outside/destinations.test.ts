@@ -26,6 +26,13 @@ suite('destinations outside of the browser', () => {
     assert(allowed.allowsName('any.example', 443) && !allowed.saysName('any.example', 443));
   });
 
+  test("replace the node's name server only with an entry for its port", () => {
+    const hostOf = (...entries: string[]) => new Destinations(entries).hostOf(at('127.0.0.1', 53));
+    assert.equal(hostOf('localhost', '127.0.0.0/8', '*:53', '192.0.2.1:53'), undefined);
+    assert.equal(hostOf('localhost:53'), 'localhost');
+    assert.equal(hostOf('127.0.0.1:53'), '127.0.0.1');
+  });
+
   test('match no invalid host name', () => {
     const allowed = new Destinations(['*.example', '*']);
     for (const name of ['other.test\0.example', 'a b.example', '.example', '0x7f.1', '']) {

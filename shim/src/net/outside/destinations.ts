@@ -4,9 +4,11 @@ import {
   isLoopback,
   loopbacks,
   sameAddress,
+  sameSocketAddress,
   type SocketAddress,
 } from '../address.ts';
 import { NetError } from '../errors.ts';
+import { NAME_SERVER } from '../loopback.ts';
 import { allows, matchesName, parseRule, type Rule } from '../policy.ts';
 import { parseHostName } from '../directory/resolve.ts';
 
@@ -84,12 +86,21 @@ export class Destinations {
    * @internal
    */
   hostOf(remote: SocketAddress): string | undefined {
+    if (sameSocketAddress(remote, NAME_SERVER) && !this.#saysNameServer()) return undefined;
     const { address, port } = remote;
     const isLocalhost = sameAddress(address, loopbacks[address.family]);
     if (isLocalhost && this.saysName(LOCALHOST, port)) return LOCALHOST;
     const isNear = isLoopback(address) || hostNumber(address) !== undefined;
     const isAllowed = isNear ? this.saysAddress(remote) : this.allowsAddress(remote);
     return isAllowed ? formatAddress(address) : undefined;
+  }
+
+  /** Only an entry for port 53 alone takes the node's name server away. */
+  #saysNameServer(): boolean {
+    return [
+      ...this.#names.filter(({ pattern }) => pattern === LOCALHOST),
+      ...this.#addresses.filter((rule) => rule.address !== undefined && allows(rule, NAME_SERVER)),
+    ].some(({ first, last }) => first === NAME_SERVER.port && last === first);
   }
 
   /** Patterns compare suffixes, so they must not see text such as `other.test\0.example`. */

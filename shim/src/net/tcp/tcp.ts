@@ -19,15 +19,16 @@ import { Clients } from './clients.ts';
 import { ClosedListeners } from './closed-listeners.ts';
 import type { Counters } from '../counters.ts';
 import { shortToken } from '../directory/directory.ts';
+import type { NameServer } from '../dns/name-server.ts';
 import { NetError } from '../errors.ts';
 import { type ControlFrame, encodeSyn } from '../frame.ts';
-import type { LoopbackServers } from '../loopback.ts';
+import { type LoopbackServers, NAME_SERVER } from '../loopback.ts';
 import type { Outside } from '../outside/outside.ts';
 import type { Access } from '../policy.ts';
 import { type Binding, Ports } from '../ports.ts';
 import { Signal } from '../readiness.ts';
 import { Connection, type ConnectionOwner } from './connection.ts';
-import { firstWindow } from './options.ts';
+import { defaultTcpOptions, firstWindow } from './options.ts';
 import { type TcpState, TcpSocket, type TcpSocketHost } from './socket.ts';
 import type { Uplink } from '../carrier/uplink.ts';
 import type { ClusterSite } from '../cluster-site.ts';
@@ -104,6 +105,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   readonly #outside: Outside | undefined;
   readonly #exposesLoopback: boolean;
   readonly #clusterSite: ClusterSite | undefined;
+  readonly #nameServer: () => NameServer | undefined;
   readonly #ports: Ports<TcpSocket>;
   readonly #callerPorts = new CallerPorts();
   readonly #connections = new Map<Connection, RemoteEnd>();
@@ -125,7 +127,9 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     outside: Outside | undefined,
     loopback: LoopbackServers,
     clusterSite: ClusterSite | undefined,
+    nameServer: () => NameServer | undefined,
   ) {
+    this.#nameServer = nameServer;
     this.#exposesLoopback = loopback.areExposed;
     this.#clusterSite = clusterSite;
     this.#uplink = uplink;
@@ -483,10 +487,12 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     remote: SocketAddress,
   ): void {
     const listener = this.#ports.findServer(remote, local, isListening);
-    if (listener === undefined) throw refused(remote);
-    if (!listener.admits) return;
+    const acceptor =
+      listener ?? (sameSocketAddress(remote, NAME_SERVER) ? this.#nameServer() : undefined);
+    if (acceptor === undefined) throw refused(remote);
+    if (listener?.admits === false) return;
     handshake.end();
-    const options = { ...listener.options };
+    const options = { ...(listener?.options ?? defaultTcpOptions()) };
     const here = firstWindow(socket.options);
     const there = firstWindow(options);
     const client = new Connection(this, local, remote, socket.options, here, there);
@@ -496,7 +502,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     this.#connections.set(client, undefined);
     this.#connections.set(server, undefined);
     socket.established(client);
-    listener.admit(server);
+    acceptor.admit(server);
   }
 
   /** Connects to a server outside of the browser, which the gateway calls `host`. */

@@ -16,6 +16,7 @@ import {
   type SocketAddress,
 } from '../address.ts';
 import type { Counters } from '../counters.ts';
+import type { NameServer } from '../dns/name-server.ts';
 import { NetError } from '../errors.ts';
 import {
   type ControlFrame,
@@ -25,7 +26,7 @@ import {
   MAX_WINDOW,
 } from '../frame.ts';
 import { defaultMulticast, isDeliveredTo, type MulticastSettings } from './multicast.ts';
-import type { LoopbackServers } from '../loopback.ts';
+import { type LoopbackServers, NAME_SERVER } from '../loopback.ts';
 import type { Outside } from '../outside/outside.ts';
 import type { Access } from '../policy.ts';
 import { type Binding, Ports, type Sharing } from '../ports.ts';
@@ -267,6 +268,7 @@ export class UdpLayer {
   readonly #counters: Counters;
   readonly #access: Access;
   readonly #outside: Outside | undefined;
+  readonly #nameServer: NameServer | undefined;
   readonly exposesLoopback: boolean;
   readonly #ports: Ports<UdpSocket>;
 
@@ -277,7 +279,9 @@ export class UdpLayer {
     access: Access,
     outside: Outside | undefined,
     loopback: LoopbackServers,
+    nameServer: NameServer | undefined,
   ) {
+    this.#nameServer = nameServer;
     this.exposesLoopback = loopback.areExposed;
     this.#ports = new Ports(host, loopback, outside);
     this.#uplink = uplink;
@@ -341,21 +345,19 @@ export class UdpLayer {
     const uplink = this.#uplink;
     const source = this.sourceFor(bound, destination);
     const unreachable = (): void => this.#connected(source, destination)?.unreachable(destination);
+    const deliver = (answer: Uint8Array): void =>
+      this.#deliver({ source: destination, destination: source, payload: answer }, () => undefined);
     const host = this.#outside?.hostOf(destination);
     if (host !== undefined) {
-      this.#outside?.send(host, source, destination, payload, {
-        deliver: (answer) => {
-          this.#deliver(
-            { source: destination, destination: source, payload: answer },
-            () => undefined,
-          );
-        },
-        refused: unreachable,
-      });
+      this.#outside?.send(host, source, destination, payload, { deliver, refused: unreachable });
       return;
     }
     if (this.isHere(destination.address)) {
-      this.#deliver({ source, destination, payload: payload.slice() }, unreachable);
+      this.#deliver({ source, destination, payload: payload.slice() }, () => {
+        if (this.#nameServer && sameSocketAddress(destination, NAME_SERVER)) {
+          this.#nameServer.onDatagram(payload, deliver);
+        } else unreachable();
+      });
       return;
     }
     if (uplink === undefined || hostNumber(destination.address) === undefined) {
@@ -424,6 +426,11 @@ export class UdpLayer {
     return [...this.#ports.owners()].flatMap(({ local, remote }) =>
       local && !remote ? [local] : [],
     );
+  }
+
+  /** Whether a socket has bound the address, or the wildcard with its port. */
+  isBound(address: SocketAddress): boolean {
+    return this.#ports.findAll(address).length > 0;
   }
 
   /** Closes every socket. */

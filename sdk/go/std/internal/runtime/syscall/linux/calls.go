@@ -2,9 +2,6 @@
 
 package linux
 
-// ResolveName is a call that Linux does not have, at a number that it leaves to each processor.
-const ResolveName = 257
-
 // The kernel's call for each number of 64-bit RISC-V, and a letter for each argument:
 //
 //	i    an int, whose upper half Linux ignores too
@@ -75,7 +72,7 @@ var calls = [...]struct {
 	278: {K_getrandom, "pni"}, 279: {K_memfd_create, "pi"}, 281: {K_execveat, "ipssi"}, 283: {K_membarrier, "ii"},
 	284: {K_mlock2, "*"}, 285: {K_copy_file_range, "ipipni"}, 286: {K_preadv2, "ivpo_i"},
 	287: {K_pwritev2, "ivpo_i"}, 291: {K_statx, "ipiip"}, 436: {K_close_range, "iii"}, 439: {K_faccessat2, "ipii"},
-	441: {K_epoll_pwait2, "ipitpp"}, 452: {K_fchmodat2, "ipii"}, ResolveName: {K_resolve_name, "pppp"},
+	441: {K_epoll_pwait2, "ipitpp"}, 452: {K_fchmodat2, "ipii"},
 }
 
 // The structures whose layout differs. A field may have a count in front, and is one of:
