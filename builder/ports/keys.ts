@@ -17,7 +17,8 @@ function codeBelow(directory: string, ignored: RegExp): string {
   );
 }
 
-const configured = (toolchain: string, key: string): string =>
+/** A value of the toolchain's driver.conf. */
+export const configured = (toolchain: string, key: string): string =>
   new RegExp(`^${key}=(.*)$`, 'm').exec(
     readFileSync(join(toolchain, 'driver.conf'), 'utf8'),
   )?.[1] ?? '';

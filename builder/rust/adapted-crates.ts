@@ -13,7 +13,9 @@ export function adaptationKey({ root, toolchain }: Compilers): string {
   return digest(
     // The package has this folder only for the key.
     digestOfPath(join(root, 'builder/rust')),
-    ...['libc', 'backtrace'].map((name) => digestOfPath(join(root, 'sdk/rust', name))),
+    ...['libc', 'backtrace', 'catch_unwind.rs'].map((name) =>
+      digestOfPath(join(root, 'sdk/rust', name)),
+    ),
     ...['versions', 'sysroot/include/bits', 'runtime/include'].map((name) =>
       digestOfPath(join(toolchain, name)),
     ),

@@ -4,12 +4,13 @@ import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { outputOf } from '../executables.ts';
+import { supportedRust } from '../toolchain/tested-versions.ts';
 
 /** The name of sdk/rust/target.json, and of the folder in which cargo puts programs. */
 export const TARGET = 'wasm32-backtab-linux-musl';
 
-/** The minor versions that the target is written for. A newer one is tried. */
-export const supportedRust = { oldest: 95, newest: 97 };
+/** The remedy for a Rust that does not work. */
+export const useTestedRust = `use a Rust from 1.${supportedRust.oldest} to 1.${supportedRust.newest}, or update backtab`;
 
 /** The options for crates that describe Linux's ABI, which sdk/libc shares with 32-bit RISC-V. */
 export const linuxAbi = ['-Aexplicit_builtin_cfgs_in_flags', '--cfg=target_arch="riscv32"'];

@@ -8,8 +8,9 @@ import { digest, digestOfPath } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { openStore } from '../store.ts';
 import { adaptationKey, adaptBacktrace, adaptedCrate, copySource } from './adapted-crates.ts';
-import { CompileError, compileRust, linuxAbi, TARGET, supportedRust } from './compiler.ts';
+import { CompileError, compileRust, linuxAbi, TARGET, useTestedRust } from './compiler.ts';
 import type { Compilers, Rust } from './compiler.ts';
+import { isolateCatch, llvmGuards } from './guards.ts';
 import { stdDependencies } from './std-dependencies.ts';
 
 interface Crate {
@@ -80,6 +81,7 @@ async function build(
   sysroot: string,
   crates: Record<string, Crate>,
   folders = new Map<string, string>(),
+  guards: readonly string[] = [],
 ): Promise<void> {
   const all = Object.keys({ ...coreCrates, ...stdCrates });
   const output = librariesOf(sysroot);
@@ -92,7 +94,7 @@ async function build(
     const core = external('core', name === 'libc' ? 'rustc_std_workspace_core' : 'core');
     await compileRust(rust, sysroot, [
       ...[join(folder, 'src/lib.rs'), `--crate-name=${name}`, editionOf(folder)],
-      ...['--out-dir', output, ...common, ...options],
+      ...['--out-dir', output, ...common, ...guards, ...options],
       `--remap-path-prefix=${folder}=/rustc/library/${source}`,
       ...(name === 'core' ? [] : [core]),
       ...(needs?.split(' ') ?? []).map((each) => external(each)),
@@ -106,7 +108,7 @@ async function build(
 
 function unsupported({ version }: Rust, cause: string): ToolError {
   return new ToolError(
-    `the standard library of Rust ${version} does not build for backtab (${cause}); use a Rust from 1.${supportedRust.oldest} to 1.${supportedRust.newest}, or update backtab`,
+    `the standard library of Rust ${version} does not build for backtab (${cause}); ${useTestedRust}`,
   );
 }
 
@@ -118,17 +120,22 @@ export function adaptedStd({ root, rust }: Compilers, directory: string): string
     place(join(rust.library, name), join(directory, name));
   }
   adaptBacktrace(root, join(directory, 'backtrace/src'));
+  if (!isolateCatch(root, join(directory, 'std/src')))
+    throw unsupported(rust, 'it catches panics in an unknown way');
   return join(directory, 'std');
 }
 
 /** The directory for rustc's `--sysroot`, which is built if the store lacks it. */
 export async function rustSysroot(compilers: Compilers): Promise<string> {
-  const { root, rust } = compilers;
+  const { root, toolchain, rust } = compilers;
   const target = join(root, 'sdk/rust/target.json');
   const coreKey = digest(rust.identity, digestOfPath(target), JSON.stringify([coreCrates, common]));
-  const key = digest(coreKey, adaptationKey(compilers), JSON.stringify(stdCrates));
+  // core takes longest to build and does without these. Its generic code gets them in its users' crates.
+  const guards = llvmGuards(toolchain);
+  const key = digest(coreKey, adaptationKey(compilers), JSON.stringify(stdCrates), ...guards);
   return await openStore().entry('rust', `std-${key}`, async (sysroot) => {
     const scratch = fs.mkdtempSync(join(sysroot, 'scratch'));
+    const std = adaptedStd(compilers, join(scratch, 'library'));
     const folders = await stdDependencies(rust, scratch);
     const core = await openStore().entry('rust', `core-${coreKey}`, (draft) => {
       fs.mkdirSync(librariesOf(draft), { recursive: true });
@@ -142,8 +149,8 @@ export async function rustSysroot(compilers: Compilers): Promise<string> {
     copySource(original, libc);
     const repaired = await adaptedCrate(compilers, core, 'libc', source, [editionOf(libc)]);
     copySource(repaired, join(libc, 'src'));
-    folders.set('libc', libc).set('std', adaptedStd(compilers, join(scratch, 'library')));
-    await build(rust, sysroot, stdCrates, folders);
+    folders.set('libc', libc).set('std', std);
+    await build(rust, sysroot, stdCrates, folders, guards);
     fs.rmSync(scratch, { recursive: true });
   });
 }

@@ -5,7 +5,11 @@ import { join } from 'node:path';
 import { crossDirectory, quote, runnerCommand } from '../cross.ts';
 import { digest, digestOfPath } from '../digest.ts';
 import { linkerKey } from '../ports/keys.ts';
-import { compile, linuxAbi, TARGET, type Compilers } from './compiler.ts';
+import { checkOnce, type Compiler } from '../toolchain/miscompilations.ts';
+import { textOf } from '../toolchain/steps.ts';
+import { isTestedRust } from '../toolchain/tested-versions.ts';
+import { compile, linuxAbi, TARGET, useTestedRust, type Compilers, type Rust } from './compiler.ts';
+import { llvmGuards } from './guards.ts';
 import { rustSysroot } from './sysroot.ts';
 
 const binaryTool = (toolchain: string, name: string): string =>
@@ -26,7 +30,7 @@ async function compileSupport({ root, toolchain }: Compilers, directory: string)
 
 /**
  * Writes the scripts into a folder that is named after their text. cargo compiles everything again when
- * the linker's path changes, and so for another standard library.
+ * the linker's path changes, and so for another standard library, other guards, or another C compiler.
  */
 async function writeScripts(compilers: Compilers, cross: string): Promise<string> {
   const { root, toolchain, rust } = compilers;
@@ -44,6 +48,7 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
     sysroot,
     is_nightly: /nightly|dev/.test(rust.version) ? 'yes' : '',
     linux_abi: linuxAbi,
+    llvm_guards: llvmGuards(toolchain),
     adapt: ['node', join(root, 'build/cli/cargo-adapt.mjs'), JSON.stringify(compilers), sysroot],
   };
   const cc = script('cc.sh', { tool: join(cross, 'bin/backtab-cc') });
@@ -67,7 +72,11 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
     'toolchain.cmake': fs.readFileSync(join(root, 'sdk/rust/bin/toolchain.cmake'), 'utf8'),
     run: script('run.sh', {}),
   };
-  const key = digest(...Object.values(scripts), digestOfPath(join(root, 'sdk/rust')));
+  const key = digest(
+    ...Object.values(scripts),
+    digestOfPath(join(root, 'sdk/rust')),
+    ...['sdk', 'sysroot', 'compiler'].map((name) => textOf(join(toolchain, 'stamps', name))),
+  );
   const directory = join(cross, `rust-${key}`);
   if (fs.existsSync(directory)) return directory;
   const draft = fs.mkdtempSync(directory);
@@ -88,19 +97,38 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
   return directory;
 }
 
+/** rustc as cargo calls it, through the scripts in a folder. */
+export function rustcOf({ version }: Rust, scripts: string): Compiler {
+  const options = [
+    '--edition=2021',
+    `--target=${TARGET}`,
+    `-Clinker=${join(scripts, 'link-clang')}`,
+  ];
+  return {
+    title: `Rust ${version}`,
+    remedy: useTestedRust,
+    commands: { '.rs': [join(scripts, 'rustc'), ...options] },
+  };
+}
+
 /**
  * The variables with which cargo builds for backtab. Those of build scripts name the target, so that what
  * runs during the build is compiled as usual.
  *
  * @param runner - the command of backtab that runs programs, with its options; empty for the build runner
+ * @throws ToolError if the Rust is untested, and gets a known program wrong
  */
 export async function cargoEnvironment(
   compilers: Compilers,
   runner: readonly string[],
 ): Promise<Record<string, string>> {
-  const { root, toolchain } = compilers;
+  const { root, toolchain, rust } = compilers;
   const cross = crossDirectory(root, toolchain);
   const scripts = await writeScripts(compilers, cross);
+  if (!isTestedRust(rust)) {
+    const stamp = { file: join(scripts, 'checked'), key: rust.identity };
+    await checkOnce(root, rustcOf(rust, scripts), stamp);
+  }
   const target = TARGET.replaceAll('-', '_');
   const includes = [join(cross, '../../include'), join(toolchain, 'runtime/include')];
   const home = process.env['CARGO_HOME'] || join(homedir(), '.cargo');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ToolError } from '../errors.ts';
 import { sanitizers, toolchainFromSource } from '../toolchain/from-source.ts';
 import { commonComponents, setUp, wantedComponents } from '../toolchain/setup.ts';
-import { say } from '../toolchain/steps.ts';
+import { say, type Steps } from '../toolchain/steps.ts';
 import { developmentComponents } from './components.ts';
 import { npmPackages } from './npm.ts';
 
@@ -14,7 +14,12 @@ const npm = npmPackages(words.includes('npm'));
 // The driver's link steps use npm packages.
 if (wanted.includes('toolchain')) wanted.push('npm', 'cmake');
 const defersSanitizers = words.includes('demo') && !words.includes('toolchain');
-const compiler = toolchainFromSource(join(root, 'sdk/link'), { npm, defersSanitizers });
+// The Makefile would otherwise begin with set-up, and wait for this one.
+const buildTool = (steps: Steps): Promise<void> =>
+  steps.run('the tool could not be built', ['make', '--old-file=setup', 'typescript'], {
+    cwd: root,
+  });
+const compiler = toolchainFromSource(join(root, 'sdk/link'), { npm, defersSanitizers, buildTool });
 const common = commonComponents(npm, compiler);
 try {
   await setUp(root, toolchain, { ...common, sanitizers, ...developmentComponents }, wanted);

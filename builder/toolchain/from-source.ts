@@ -6,6 +6,7 @@ import { outputOf } from '../executables.ts';
 import { thisPlatform } from '../platform.ts';
 import { together } from '../together.ts';
 import { configuration, driverNames, link, linkTools } from './configuration.ts';
+import { checkLlvm } from './llvm-check.ts';
 import { findLlvm, llvmVariable, oldestLlvm, type Llvm } from './llvm.ts';
 import { installDriver, nativeCompiler } from './native-driver.ts';
 import { installCompilerRt, installRuntime, installSanitizers } from './runtime.ts';
@@ -45,12 +46,16 @@ export async function debianLlvm(steps: Steps): Promise<number> {
   );
 }
 
-/** The choices of a checkout. */
+/** What differs between a checkout and an installed package. */
 export interface SourceOptions {
   /** The packages that sdk/link imports, which are awaited only when the build needs them. */
   readonly npm?: Component;
   /** Leaves the sanitizers' libraries to the component {@link sanitizers}. */
   readonly defersSanitizers?: boolean;
+  /** Builds the tool, which runs the check of an untested LLVM. */
+  readonly buildTool?: (steps: Steps) => Promise<void>;
+  /** The directory of the package with that tool, if set-up builds from a copy of its sources. */
+  readonly toolRoot?: string;
 }
 
 /** Completes a toolchain with the LLVM that it was set up with. The driver asks for this at a link. */
@@ -74,6 +79,19 @@ export function toolchainFromSource(linkSteps: string, options: SourceOptions = 
       if (!options.defersSanitizers) await installSanitizers(steps, llvm);
     };
     await together([installRuntime(steps, llvm, linkSteps), compilerRt()]);
+  }
+  async function check(steps: Steps, llvm: Llvm, sysrootKey: string): Promise<void> {
+    const key = sysrootKey + textOf(steps.path('stamps/driver'));
+    const subject = { llvm, toolchain: steps.path(), key };
+    try {
+      await checkLlvm(options.toolRoot ?? steps.root, subject, async () => {
+        await options.buildTool?.(steps);
+      });
+    } catch (error) {
+      // Without the link `llvm`, the next set-up does not prefer the refused compiler.
+      steps.remove('driver.conf', 'llvm', ...driverNames.slice(1).map((name) => `bin/${name}`));
+      throw error;
+    }
   }
   let found: Llvm | undefined;
   return {
@@ -101,12 +119,14 @@ export function toolchainFromSource(linkSteps: string, options: SourceOptions = 
       const flags = textOf(join(steps.root, 'sdk/setup/target.flags')).match(/^[^#\n].*/gm) ?? [];
       const builtins = await sysroot.findBuiltins(steps, llvm);
       const text = configuration(llvm, steps.path(), builtins, linkSteps, flags.join(' '));
-      if (textOf(steps.path('driver.conf')) === text) return;
-      for (const name of driverNames.slice(1)) link('backtab-c++', steps.path('bin', name));
-      linkTools(llvm, steps.path());
-      // The toolchain may have come from the SDK package before.
-      steps.remove('stamps/sdk');
-      fs.writeFileSync(steps.path('driver.conf'), text);
+      if (textOf(steps.path('driver.conf')) !== text) {
+        for (const name of driverNames.slice(1)) link('backtab-c++', steps.path('bin', name));
+        linkTools(llvm, steps.path());
+        // The toolchain may have come from the SDK package before.
+        steps.remove('stamps/sdk');
+        fs.writeFileSync(steps.path('driver.conf'), text);
+      }
+      await check(steps, llvm, key);
     },
   };
 }

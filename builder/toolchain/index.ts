@@ -17,6 +17,8 @@ export async function setUpInstalled(
   const wanted = wantedComponents(words);
   const isBuilt = wanted.includes('toolchain') && !(await setUpFromPackage(root, toolchain));
   const sources = isBuilt ? copySources(root, toolchain) : root;
-  const compiler = isBuilt ? toolchainFromSource(join(sources, 'build/cli/link')) : {};
+  const compiler = isBuilt
+    ? toolchainFromSource(join(sources, 'build/cli/link'), { toolRoot: root })
+    : {};
   await setUp(sources, toolchain, commonComponents({}, compiler), wanted);
 }

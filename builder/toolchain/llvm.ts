@@ -14,6 +14,8 @@ export const companions = ['clang++', 'llvm-ar', 'llvm-nm', 'llvm-ranlib', 'llvm
 /** A complete LLVM. */
 export interface Llvm {
   readonly version: string;
+  /** That of `wasm-ld`, which may come from another package. */
+  readonly linkerVersion: string;
   /** The paths of its programs. */
   readonly tools: Record<'clang' | 'wasm-ld' | (typeof companions)[number], string>;
 }
@@ -44,6 +46,9 @@ function clangsIn(directory: string, platform: Platform): string[] {
   return names.map((name) => join(directory, name)).filter(isExecutable);
 }
 
+const versionOfLinker = (path: string): string =>
+  /LLD ([\d.]+)/.exec(outputOf([path, '--version']) ?? '')?.[1] ?? '';
+
 /** Says whether a clang is of use. Returns its LLVM, or what is wrong with it. */
 function examine(clang: string, linkerDirectories: string[], platform: Platform): Llvm | string {
   const banner = outputOf([clang, '--version']) ?? '';
@@ -64,9 +69,11 @@ function examine(clang: string, linkerDirectories: string[], platform: Platform)
       )
       .filter(isExecutable);
   // Homebrew has the linker in a package of its own. An older one cannot do link-time optimization.
-  const linker = places('wasm-ld', [...own, ...linkerDirectories]).find(
-    (path) => Number(/LLD (\d+)/.exec(outputOf([path, '--version']) ?? '')?.[1]) >= major,
-  );
+  let linkerVersion = '';
+  const linker = places('wasm-ld', [...own, ...linkerDirectories]).find((path) => {
+    linkerVersion = versionOfLinker(path);
+    return parseInt(linkerVersion) >= major;
+  });
   if (linker === undefined) return `has no wasm-ld of version ${major}`;
   const tools: Partial<Llvm['tools']> = { clang, 'wasm-ld': linker };
   for (const tool of companions) {
@@ -75,7 +82,7 @@ function examine(clang: string, linkerDirectories: string[], platform: Platform)
     tools[tool] = path;
   }
   // cast: the loop has added the other keys.
-  return { version, tools: tools as Llvm['tools'] };
+  return { version, linkerVersion, tools: tools as Llvm['tools'] };
 }
 
 /** The variable by which the user has chosen an LLVM, if any. */

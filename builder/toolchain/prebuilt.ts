@@ -9,6 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { ToolError } from '../errors.ts';
 import { thisPlatform, type Platform } from '../platform.ts';
 import { configuration, driverNames, linkTools } from './configuration.ts';
+import { checkLlvm } from './llvm-check.ts';
 import type { Llvm } from './llvm.ts';
 import { withLock } from './lock.ts';
 import { expectsSdk, findSdk, sdkIsMissing } from './sdk-package.ts';
@@ -24,7 +25,7 @@ const copied = ['sysroot', 'runtime', 'builtins', 'driver', 'licenses', 'version
 const replaced = [
   stampFile,
   ...driverNames.map((name) => `bin/${name}`),
-  ...['compiler', 'compiler-rt', 'driver', 'runtime', 'sanitizer', 'sysroot'].map(
+  ...['checked', 'compiler', 'compiler-rt', 'driver', 'runtime', 'sanitizer', 'sysroot'].map(
     (name) => `stamps/${name}`,
   ),
   ...['driver.conf', 'components', 'header-cache', 'objects', 'package', wasmLlvmDirectory],
@@ -112,13 +113,24 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
   const more = llvm.generated === undefined ? '' : 'single-process=1\n';
   const text = configuration(llvm, toolchain, builtins, linkSteps, flags) + more;
   const stamp = `${sdk.digest}\n${llvm.version}\n${text}`;
+  const check = (): Promise<void> =>
+    checkLlvm(root, { llvm, toolchain, key: sdk.digest, node: process.execPath }).catch(
+      (error: unknown) => {
+        remove(toolchain, replaced);
+        throw error;
+      },
+    );
   checkOwnership(toolchain);
   for (const part of ['stamps', 'bin']) mkdirSync(join(toolchain, part), { recursive: true });
   await withLock(join(toolchain, 'setup.pid'), async () => {
     const isComplete = [...copied, 'driver.conf', 'package', 'bin/backtab-cc'].every((part) =>
       existsSync(join(toolchain, part)),
     );
-    if (isComplete && textOf(join(toolchain, stampFile)) === stamp) return;
+    if (isComplete && textOf(join(toolchain, stampFile)) === stamp) {
+      // An earlier set-up may have had nothing to run the check with.
+      await check();
+      return;
+    }
     remove(toolchain, replaced);
     try {
       for (const part of copied) {
@@ -135,6 +147,7 @@ export async function setUpFromPackage(root: string, toolchain: string): Promise
       remove(toolchain, replaced);
       throw error;
     }
+    await check();
     writeFileSync(join(toolchain, stampFile), stamp);
     console.error(
       `backtab: set up the toolchain in ${toolchain}, with clang ${llvm.version} (${llvm.tools.clang})`,

@@ -7,10 +7,9 @@ import { unpackTar } from 'modern-tar';
 import { ToolError } from '../errors.ts';
 import type { Platform } from '../platform.ts';
 import { companions, findLlvm, llvmVariable, type Llvm } from './llvm.ts';
+import { wasmLlvmVersion as version } from './tested-versions.ts';
 
 const name = '@yowasp/clang';
-/** sdk/link/wasm-llvm.mjs depends on this exact build. */
-const version = '22.0.0-git20695-13';
 
 /** The package, as npm's commands take it. */
 export const wasmLlvmPackage = `${name}@${version}`;
@@ -80,7 +79,8 @@ export function chooseLlvm(
     const path = (tool: string): string => join(toolchain, wasmLlvmDirectory, 'bin', tool);
     const paths = ['clang', 'wasm-ld', ...companions].map((tool) => [tool, path(tool)]);
     // cast: these are its keys.
-    return { version, tools: Object.fromEntries(paths) as Llvm['tools'], generated };
+    const tools = Object.fromEntries(paths) as Llvm['tools'];
+    return { version, linkerVersion: version, tools, generated };
   }
 }
 

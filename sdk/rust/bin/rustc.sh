@@ -32,7 +32,7 @@ fi
 
 [[ " $* " == *" --target"[\ =]"$target "* ]] || exec "${tool[@]}" "$@"
 
-options=(-Zunstable-options --sysroot "$sysroot" -Csymbol-mangling-version=v0)
+options=(-Zunstable-options --sysroot "$sysroot" -Csymbol-mangling-version=v0 "${llvm_guards[@]}")
 if [[ $0 == *rustdoc ]]; then
   options+=(--test-builder "${0%/*}/rustc")
 elif [[ -z $is_nightly && -z ${RUSTC_BOOTSTRAP-} ]]; then

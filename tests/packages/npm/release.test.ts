@@ -13,6 +13,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { probeLibrary } from '../../linux/libraries/probe.ts';
 import { drivers, run, runOk, runProgram } from '../../support/sdk.ts';
+import { makeUntestedLlvm } from '../../support/untested-compilers.ts';
 import { Project } from './project.ts';
 import { tarballOf } from '../../../release/servers/packed.ts';
 
@@ -107,6 +108,24 @@ test("a user's port is built with the package's toolchain, on a prebuilt library
   writeFileSync(join(cwd, 'checksum/recipe.sh'), recipe);
   await project.run('backtab', 'port', 'build', '--out=.', './checksum');
   assert.equal((await runProgram(join(cwd, 'crc.wasm'))).stdout, 'e8b7be43');
+});
+
+test('an untested LLVM is checked once, and leaves no toolchain if it fails', async () => {
+  const own = { ...env, BACKTAB_LLVM: join(cwd, 'llvm'), BACKTAB_TOOLCHAIN: join(cwd, 'untested') };
+  const setUp = () => run('node_modules/.bin/backtab', ['setup'], { cwd, env: own });
+  const version = 's/version [0-9.]*/version 99.1.0/';
+  makeUntestedLlvm(own.BACKTAB_LLVM, { version });
+  assert.match((await setUp()).stderr, /untested clang 99\.1\.0 .*\nbacktab: set up the toolchain/);
+  assert.equal((await setUp()).stderr, '');
+
+  makeUntestedLlvm(own.BACKTAB_LLVM, { version, dropsGuards: true });
+  // The first finds a complete toolchain, and the second none.
+  for (let round = 0; round < 2; round++) {
+    const { status, stderr } = await setUp();
+    assert.equal(status, 125);
+    assert.match(stderr, /clang 99\.1\.0 miscompiles sdk\/miscompilations\/.*; name a tested LLVM/);
+    assert.ok(!existsSync(join(own.BACKTAB_TOOLCHAIN, 'bin/backtab-cc')));
+  }
 });
 
 test('a toolchain of another SDK is refused, and one survives its package', async () => {

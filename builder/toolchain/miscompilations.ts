@@ -1,0 +1,132 @@
+/** Checks a compiler of an untested version, by running the programs of sdk/miscompilations. */
+import { execFile } from 'node:child_process';
+import * as fs from 'node:fs';
+import { availableParallelism, tmpdir } from 'node:os';
+import { basename, extname, join } from 'node:path';
+import { digest, digestOfPath } from '../digest.ts';
+import { ToolError } from '../errors.ts';
+import type { CommandLine } from '../platform.ts';
+import { mapConcurrently } from './concurrently.ts';
+import { say, textOf } from './steps.ts';
+
+const FOLDER = 'sdk/miscompilations';
+
+/** A miscompiled program may never end. */
+const TIMEOUT_SECONDS = 120;
+
+/** `(module (memory (export "memory") 1) (func (export "_start")))`, which no compiler can get wrong. */
+const emptyProgram = Buffer.from(
+  '0061736d01000000010401600000030201000503010001071302066d656d6f72790200065f737461727400000a040102000b',
+  'hex',
+);
+
+/** A compiler, with the guards that backtab gives it. */
+export interface Compiler {
+  /** Its name and version, for messages. */
+  readonly title: string;
+  /** Names the tested versions, and how to choose one. */
+  readonly remedy: string;
+  /** What builds a program, by the extension of its source. */
+  readonly commands: Readonly<Record<string, CommandLine>>;
+}
+
+/** Where a pass is remembered. */
+export interface Stamp {
+  readonly file: string;
+  /** Changes with the compiler, and with all that backtab adds to it. */
+  readonly key: string;
+}
+
+/** One way to build one program. */
+interface Build {
+  readonly command: CommandLine;
+  readonly source: string;
+  readonly options: string;
+}
+
+function buildsOf(root: string, { commands }: Compiler): Build[] {
+  const names = fs.readdirSync(join(root, FOLDER)).sort();
+  const builds = names.flatMap((name) => {
+    const [command, source] = [commands[extname(name)], join(root, FOLDER, name)];
+    if (command === undefined) return [];
+    const lines = textOf(source).match(/(?<=^\/\/ Options: ).*/gm);
+    if (lines === null) throw new Error(`${source} lacks a line "// Options:"`);
+    return lines.map((options) => ({ command, source, options }));
+  });
+  if (builds.length === 0) throw new Error(`${join(root, FOLDER)} has no programs`);
+  return builds;
+}
+
+/** Resolves to nothing if a command succeeds, or else to the line that says best why it has not. */
+function failureOf([program, ...args]: CommandLine): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const options = { maxBuffer: Infinity, windowsHide: true };
+    const child = execFile(program, args, options, (error, stdout, stderr) => {
+      const lines = `${stdout}\n${stderr}`.match(/\S.*/g) ?? [];
+      const line = lines.find((each) => /error/i.test(each)) ?? lines[0];
+      const cause = line?.replace(/^backtab: /, '') ?? `status ${error?.signal ?? error?.code}`;
+      resolve(error === null ? undefined : cause);
+    });
+    child.stdin?.end();
+  });
+}
+
+/**
+ * Builds and runs the compiler's programs, in Node.js or else in a browser.
+ *
+ * @param root - the checkout with its tool built, or the directory of the package `backtab`
+ * @returns false, after a warning, if this machine cannot run programs
+ * @throws ToolError if a program does not build, or has a wrong result
+ */
+export async function runKnownMiscompilations(root: string, compiler: Compiler): Promise<boolean> {
+  const { title, remedy } = compiler;
+  const tool = [process.execPath, join(root, 'backtab')] as const;
+  const run = (program: string): Promise<string | undefined> =>
+    failureOf([...tool, 'run', '--runtime=auto', `--timeout=${TIMEOUT_SECONDS}`, program]);
+  const scratch = fs.mkdtempSync(join(tmpdir(), 'backtab-check-'));
+
+  async function tryBuild({ command, source, options }: Build): Promise<void> {
+    const program = join(fs.mkdtempSync(join(scratch, 'build-')), 'program.wasm');
+    const what = `${FOLDER}/${basename(source)} with ${options}`;
+    const error = await failureOf([...command, ...options.split(/ +/), source, '-o', program]);
+    if (error !== undefined)
+      throw new ToolError(`${title} cannot build ${what} (${error}); ${remedy}`);
+    const result = await run(program);
+    if (result !== undefined)
+      throw new ToolError(`${title} miscompiles ${what} (${result}); ${remedy}`);
+  }
+
+  try {
+    // The tool has one status for a missing runtime and for invalid code, which must not pass.
+    fs.writeFileSync(join(scratch, 'empty.wasm'), emptyProgram);
+    const obstacle = await run(join(scratch, 'empty.wasm'));
+    if (obstacle !== undefined) {
+      say(
+        `warning: ${title} is untested and may miscompile programs, but nothing here can run its check (${obstacle}); install Node.js 24 or newer and repeat this command, or ${remedy}`,
+      );
+      return false;
+    }
+    await mapConcurrently(buildsOf(root, compiler), availableParallelism(), tryBuild);
+    return true;
+  } finally {
+    fs.rmSync(scratch, { recursive: true, force: true, maxRetries: 10 });
+  }
+}
+
+/**
+ * Does {@link runKnownMiscompilations}, unless the compiler has passed before.
+ *
+ * @param buildTool - builds the tool of a checkout
+ */
+export async function checkOnce(
+  root: string,
+  compiler: Compiler,
+  stamp: Stamp,
+  buildTool?: () => Promise<void>,
+): Promise<void> {
+  const key = digest(stamp.key, digestOfPath(join(root, FOLDER)));
+  if (textOf(stamp.file) === key) return;
+  say(`checking the untested ${compiler.title} for known miscompilations, once`);
+  await buildTool?.();
+  if (await runKnownMiscompilations(root, compiler)) fs.writeFileSync(stamp.file, key);
+}

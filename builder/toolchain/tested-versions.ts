@@ -1,0 +1,27 @@
+/** The compilers that backtab is tested with. Any other has to pass the check of miscompilations.ts. */
+
+/** The version of the npm package with LLVM as WebAssembly. sdk/link/wasm-llvm.mjs needs this exact build. */
+export const wasmLlvmVersion = '22.0.0-git20695-13';
+
+/** The releases of conda-forge and Debian. Others of LLVM 22 do not count, since each has its own bugs. */
+export const testedLlvm = ['22.1.6', '22.1.8'];
+
+/** The minor versions of Rust that the target is written for, and their LLVM. A newer Rust is tried. */
+export const supportedRust = { oldest: 95, newest: 97, llvm: 22 };
+
+/** Whether clang and its linker, which compiles too under `-flto`, have tested versions. */
+export function isTestedLlvm(llvm: { version: string; linkerVersion: string }): boolean {
+  const tested = [...testedLlvm, wasmLlvmVersion];
+  return tested.includes(llvm.version) && tested.includes(llvm.linkerVersion);
+}
+
+/**
+ * Whether this is a stable release of a tested Rust. A distribution may have built it with another LLVM.
+ *
+ * @param rust - has the release, and the output of `rustc -vV`
+ */
+export function isTestedRust(rust: { version: string; identity: string }): boolean {
+  const { oldest, newest, llvm } = supportedRust;
+  const minor = Number(/^1\.(\d+)\.\d+$/.exec(rust.version)?.[1]);
+  return minor >= oldest && minor <= newest && rust.identity.includes(`LLVM version: ${llvm}.`);
+}

@@ -1,0 +1,42 @@
+/** The checkout's compilers behind scripts that report another version, and that may drop backtab's guards. */
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { toolchain } from '../../builder/checkout.ts';
+import { quote } from '../../builder/cross.ts';
+import { configured } from '../../builder/ports/keys.ts';
+
+/** How a script differs from its compiler. */
+interface Disguise {
+  /** A command of sed for the compiler's answer to `--version`. */
+  readonly version?: string;
+  /** Turns the options off that limit LLVM's assumptions about loops. */
+  readonly dropsGuards?: boolean;
+}
+
+/** Writes a script that runs `real`. @returns its path */
+export function wrapCompiler(path: string, real: string, disguise: Disguise): string {
+  const { version = '', dropsGuards = false } = disguise;
+  const script = `#!/usr/bin/env bash
+[[ $1 != --version ]] || { ${quote(real)} "$@" | sed ${quote(version)}; exit; }
+exec ${quote(real)} "\${@${dropsGuards ? '//scev-check-threshold=0/scev-check-threshold=16' : ''}}"
+`;
+  writeFileSync(path, script, { mode: 0o755 });
+  return path;
+}
+
+/**
+ * Makes or changes a directory for `BACKTAB_LLVM`. Its linker always reports version 99.1.0.
+ *
+ * @param clang - with another version, a set-up from source would build the libraries again
+ */
+export function makeUntestedLlvm(directory: string, clang: Disguise): void {
+  const [real, bin] = [dirname(configured(toolchain, 'clang')), join(directory, 'bin')];
+  if (mkdirSync(bin, { recursive: true }) !== undefined) {
+    symlinkSync(join(real, '../lib'), join(directory, 'lib'));
+    for (const name of readdirSync(real).filter((each) => each.startsWith('llvm-')))
+      symlinkSync(join(real, name), join(bin, name));
+  }
+  for (const name of ['clang', 'clang++']) wrapCompiler(join(bin, name), join(real, name), clang);
+  const version = 's/LLD [0-9.]*/LLD 99.1.0/';
+  wrapCompiler(join(bin, 'wasm-ld'), configured(toolchain, 'linker'), { version });
+}
