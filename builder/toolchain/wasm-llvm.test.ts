@@ -12,6 +12,8 @@ import {
 } from '../../tests/support/sdk.ts';
 import { longOnly } from '../../tests/support/settings.ts';
 import { thisPlatform } from '../platform.ts';
+import { clangOf } from './llvm-check.ts';
+import { runKnownMiscompilations } from './miscompilations.ts';
 import { chooseLlvm, installWasmLlvm, wasmLlvmPackage } from './wasm-llvm.ts';
 
 test('without any LLVM, the advice names the package that has one', (t) => {
@@ -62,4 +64,8 @@ int main() { try { Answer(); } catch (int answer) { printf("%d\\n", answer); } }
   });
   assert.deepEqual([piped.status, piped.stdout.trim()], [1, '1']);
   assert.match(piped.stderr, /<stdin>:2:2: error: no/);
+
+  // Set-up takes this build for tested, and so does not check it.
+  copyFileSync(drivers.cc, join(toolchain, 'bin/backtab-cc'));
+  assert.ok(await runKnownMiscompilations(root, clangOf({ llvm, toolchain })));
 });

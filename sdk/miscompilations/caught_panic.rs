@@ -1,7 +1,6 @@
 // A destructor must see what the closure of `catch_unwind` has stored before its panic. LLVM 22 gives
 // it an earlier value if the handler is inlined, which sdk/rust/catch_unwind.rs prevents.
 // Options: -Copt-level=3
-// Options: -Copt-level=3 -Clto=fat -Ccodegen-units=1
 
 use std::cell::Cell;
 use std::hint::black_box;

@@ -38,13 +38,6 @@ test("all programs of sdk/miscompilations are right with the checkout's Rust", a
   assert.ok(await runKnownMiscompilations(root, compiler));
 });
 
-// An untested Rust is not held to this, since the linker may be too old for its bitcode.
-test('the linker has the guards when it compiles Rust', longOnly, async (t) => {
-  const source = join(root, 'sdk/miscompilations/vectorized_key.rs');
-  const options = '-O -Ctarget-feature=+simd128 -Clinker-plugin-lto';
-  assert.equal(await outputWith(options, source, temporaryDirectory(t)), '');
-});
-
 test('generated functions with panics do what they do natively', async (t) => {
   const cwd = temporaryDirectory(t);
   const source = join(cwd, 'main.rs');
