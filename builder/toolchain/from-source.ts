@@ -8,6 +8,7 @@ import { libraryKey } from '../ports/keys.ts';
 import { together } from '../together.ts';
 import { configuration, driverNames, link, linkTools } from './configuration.ts';
 import { markNativeDriver } from './identity.ts';
+import { checkLlvm } from './llvm-check.ts';
 import { findLlvm, llvmVariable, oldestLlvm, type Llvm } from './llvm.ts';
 import { installDriver, nativeCompiler } from './native-driver.ts';
 import { installCompilerRt, installRuntime, installSanitizers } from './runtime.ts';
@@ -47,12 +48,16 @@ export async function debianLlvm(steps: Steps): Promise<number> {
   );
 }
 
-/** The choices of a checkout. */
+/** What differs between a checkout and an installed package. */
 export interface SourceOptions {
   /** The packages that sdk/link imports, which are awaited only when the build needs them. */
   readonly npm?: Component;
   /** Leaves the sanitizers' libraries to the component {@link sanitizers}. */
   readonly defersSanitizers?: boolean;
+  /** Builds the tool, which runs the check of an untested LLVM. */
+  readonly buildTool?: (steps: Steps) => Promise<void>;
+  /** The directory of the package with that tool, if set-up builds from a copy of its sources. */
+  readonly toolRoot?: string;
 }
 
 /** Completes a toolchain with the LLVM that it was set up with. The driver asks for this at a link. */
@@ -76,6 +81,19 @@ export function toolchainFromSource(linkSteps: string, options: SourceOptions = 
       if (!options.defersSanitizers) await installSanitizers(steps, llvm);
     };
     await together([installRuntime(steps, llvm, linkSteps), compilerRt()]);
+  }
+  async function check(steps: Steps, llvm: Llvm, sysrootKey: string): Promise<void> {
+    const key = sysrootKey + textOf(steps.path('stamps/driver'));
+    const subject = { llvm, toolchain: steps.path(), key };
+    try {
+      await checkLlvm(options.toolRoot ?? steps.root, subject, async () => {
+        await options.buildTool?.(steps);
+      });
+    } catch (error) {
+      // Without the link `llvm`, the next set-up does not prefer the refused compiler.
+      steps.remove('driver.conf', 'llvm', ...driverNames.slice(1).map((name) => `bin/${name}`));
+      throw error;
+    }
   }
   let found: Llvm | undefined;
   return {
@@ -111,6 +129,7 @@ export function toolchainFromSource(linkSteps: string, options: SourceOptions = 
         fs.writeFileSync(steps.path('driver.conf'), text);
       }
       markNativeDriver(steps.path(), libraryKey(steps.root, steps.path()));
+      await check(steps, llvm, key);
     },
   };
 }
