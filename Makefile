@@ -20,6 +20,7 @@
 # make crash    kill a browser at work, again and again: ROUNDS=100 SEED=1 BROWSER=chromium|firefox
 # make fuzz     give the Raft library and the parsers all kinds of input, for 10 minutes: SECONDS=600; SEED=1: the same inputs each time
 # make posix-tests  run the Open POSIX Test Suite; INTERFACE='mmap sig*': some interfaces; SAMPLE=100 SEED=1: a sample
+# make gcc-tests  run GCC's execution tests; TEST='g++.dg/eh pr6*.c': some folders or files; SAMPLE=100 SEED=1: a sample
 # make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too
 # make release  build the packages, install them, and run all tests on them; PACKAGE=redis: those of one
 # make dist     write the npm packages of a release to build/dist; PORTS='zlib lz4' SERVERS=redis: only these
@@ -218,6 +219,11 @@ fuzz: sanitized $(generated)
 posix-tests: typescript
 	@set -f; BACKTAB_SAMPLE=$(SAMPLE) BACKTAB_SEED=$(SEED) \
 	  $(node) --disable-warning=ExperimentalWarning tests/linux/posix/main.ts $(INTERFACE)
+
+.PHONY: gcc-tests
+gcc-tests: $(generated)
+	@set -f; BACKTAB_SAMPLE=$(SAMPLE) BACKTAB_SEED=$(or $(SEED),$(BACKTAB_SEED)) \
+	  $(node) --disable-warning=ExperimentalWarning tests/linux/gcc/main.ts $(TEST)
 
 .PHONY: fresh-typescript release previous-release dist publish minimal
 # Files of earlier builds must not be packed.

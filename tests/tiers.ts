@@ -227,6 +227,7 @@ export const tiers: Record<string, Part[]> = {
       'tests/durability/crash/migration',
     ),
     node('libcxx', 'tests/linux/libcxx/*', { long, needs, setup: ['libcxx-tests'] }),
+    make('gcc', 'gcc-tests SAMPLE=100', { releaseOnly: true, needs, cores: 2, seconds: 150 }),
   ],
 };
 

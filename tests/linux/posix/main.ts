@@ -5,57 +5,32 @@
  * Arguments are names of interfaces or of tests, in which `*` stands for any characters.
  * BACKTAB_SAMPLE=n runs n of them, chosen by BACKTAB_SEED.
  */
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { join, matchesGlob } from 'node:path';
-import { numberSetting } from '../../support/settings.ts';
+import { sampleOf } from '../../support/ports.ts';
+import { complain, readExceptions } from '../common/exceptions.ts';
+import { limiter } from '../common/limiter.ts';
 import { nativeVerdict, PASSES } from './native.ts';
 import { failureInShim } from './shim.ts';
-import { findTests, limiter } from './suite.ts';
+import { findTests } from './suite.ts';
 
 const REQUIRED_PERCENT = 95;
 
 /** Most tests that take long are asleep. */
 const CONCURRENT_TESTS = 16;
 
-/** The tests in the rows of each table of exceptions.md. */
-function readExceptions(): string[][] {
-  return readFileSync(join(import.meta.dirname, 'exceptions.md'), 'utf8')
-    .split('\n## ')
-    .slice(1)
-    .map((section) =>
-      Array.from(section.matchAll(/^\| (`[^|]+`) +\| \S.* \|$/gm)).flatMap(([, names = '']) =>
-        names.replaceAll('`', '').split(', '),
-      ),
-    );
-}
-
 function select(all: readonly string[], patterns: readonly string[]): string[] {
   const globs = patterns.map((pattern) => (pattern.includes('/') ? pattern : `${pattern}/*`));
   const named = all.filter(
     (test) => globs.length === 0 || globs.some((glob) => matchesGlob(test, glob)),
   );
-  const size = numberSetting('BACKTAB_SAMPLE', named.length);
-  if (size >= named.length) return named;
-  const seed = numberSetting('BACKTAB_SEED', 1);
-  console.log(`A sample of ${size} tests, with SEED=${seed}.`);
-  return named
-    .map((test) => `${createHash('sha1').update(`${seed} ${test}`).digest('hex')} ${test}`)
-    .sort()
-    .slice(0, size)
-    .map((line) => line.slice(line.indexOf(' ') + 1));
+  return sampleOf(named);
 }
 
 const all = await findTests();
 const tests = select(all, process.argv.slice(2));
-const [failing = [], unsteady = []] = readExceptions();
+const [failing = [], unsteady = []] = readExceptions(join(import.meta.dirname, 'exceptions.md'));
 const counts = new Map<string, number>();
 let passed = 0;
-
-function complain(text: string): void {
-  console.error(text.trimEnd().replaceAll('\n', '\n    '));
-  process.exitCode = 1;
-}
 
 async function check(test: string): Promise<void> {
   const verdict = await nativeVerdict(test);

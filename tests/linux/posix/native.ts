@@ -1,21 +1,10 @@
 /** Decides which tests count: those that pass on this machine's Linux without privileges. */
-import { spawn, spawnSync } from 'node:child_process';
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { run, runOk } from '../../support/sdk.ts';
+import { asNobody, isRoot, NOBODY, runCopy } from '../common/unprivileged.ts';
 import { compilerArguments, compiling, outputOf, TIMEOUT_MS } from './suite.ts';
-
-const NOBODY = 65534;
 
 /** Tests that call these functions are not run at all. */
 const exclusions = [
@@ -29,9 +18,8 @@ const overloading = ['pthread_cond_broadcast/1-2', 'shm_open/23-1'];
 /** The verdict of a test that counts. */
 export const PASSES = 'passes on Linux';
 
-const isRoot = process.getuid?.() === 0;
 const dropPrivileges = isRoot
-  ? `setpriv --reuid=${NOBODY} --regid=${NOBODY} --clear-groups`
+  ? asNobody.join(' ')
   : `unshare --map-user=${NOBODY} --map-group=${NOBODY}`;
 
 /**
@@ -48,21 +36,8 @@ if (spawnSync('unshare', [...isolation, 'true']).status !== 0) {
 }
 
 async function passes(program: string): Promise<boolean> {
-  // Another user may not be able to reach the checkout.
-  const directory = mkdtempSync(join(tmpdir(), 'backtab-posix-'));
-  copyFileSync(program, join(directory, 'test'));
-  chmodSync(directory, 0o777);
-  const child = spawn('unshare', [...isolation, './test'], {
-    cwd: directory,
-    stdio: 'ignore',
-    timeout: TIMEOUT_MS,
-    killSignal: 'SIGKILL',
-  });
-  const status = await new Promise((resolve, reject) => {
-    child.on('close', resolve).on('error', reject);
-  });
-  rmSync(directory, { recursive: true });
-  return status === 0;
+  const { end } = await runCopy(program, ['unshare', ...isolation], TIMEOUT_MS);
+  return end === 0;
 }
 
 async function judge(test: string, program: string): Promise<string> {

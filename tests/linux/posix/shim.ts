@@ -1,8 +1,8 @@
 /** Builds tests with the SDK and runs them on the shim, in workers that can be stopped. */
 import { existsSync, globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import { drivers, root, run } from '../../support/sdk.ts';
+import { runInWorker } from '../common/workers.ts';
 import { compilerArguments, compiling, outputOf, TIMEOUT_MS } from './suite.ts';
 
 function newest(...patterns: string[]): number {
@@ -31,23 +31,14 @@ async function build(test: string, object: string, program: string): Promise<str
   return linked.status === 0 ? null : `does not link\n${linked.stderr.slice(0, 400)}`;
 }
 
-const idle: Worker[] = [];
+/** The exit statuses of the suite's programs. */
+const results = ['PASS', 'FAIL', 'UNRESOLVED', undefined, 'UNSUPPORTED', 'UNTESTED'];
 
-function runInWorker(program: string): Promise<string | null> {
-  const worker = idle.pop() ?? new Worker(join(import.meta.dirname, 'worker.ts'));
-  return new Promise((resolve) => {
-    const finish = (failure: string | null, isUsable: boolean): void => {
-      clearTimeout(timeout);
-      worker.off('message', onAnswer).off('error', onError).unref();
-      if (isUsable) idle.push(worker);
-      else void worker.terminate();
-      resolve(failure);
-    };
-    const onAnswer = (failure: string | null): void => finish(failure, true);
-    const onError = (error: unknown): void => finish(String(error), false);
-    const timeout = setTimeout(() => finish('timeout', false), TIMEOUT_MS);
-    worker.on('message', onAnswer).on('error', onError).postMessage(program);
-  });
+async function failureOf(program: string): Promise<string | null> {
+  const { end, output } = await runInWorker(program, TIMEOUT_MS);
+  if (end === 0) return null;
+  const reason = typeof end === 'number' ? (results[end] ?? `status ${end}`) : end;
+  return `${reason}\n${output.slice(-400)}`;
 }
 
 /** Returns why a test fails, or null. A pass is kept until the toolchain or the shim changes. */
@@ -58,7 +49,7 @@ export async function failureInShim(test: string): Promise<string | null> {
   const complaint = isNewer(program, toolchainTime)
     ? null
     : await compiling(() => build(test, `${output}.o`, program));
-  const failure = complaint ?? (await runInWorker(program));
+  const failure = complaint ?? (await failureOf(program));
   if (failure === null) writeFileSync(`${output}.passed`, '');
   return failure;
 }

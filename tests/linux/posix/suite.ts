@@ -3,6 +3,7 @@ import { globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { root, runOk } from '../../support/sdk.ts';
+import { limiter } from '../common/limiter.ts';
 
 const source = join(root, 'build/sources/posixtestsuite');
 const interfaces = join(source, 'conformance/interfaces');
@@ -34,23 +35,6 @@ export function compilerArguments(test: string): string[] {
 /** Where the files that are made from a test are kept, without a suffix. */
 export function outputOf(test: string): string {
   return join(root, 'build/posix', test);
-}
-
-/** Returns a function that runs at most `most` jobs concurrently, in the order of the calls. */
-export function limiter(most: number): <T>(job: () => Promise<T>) => Promise<T> {
-  const waiting: (() => void)[] = [];
-  let running = 0;
-  return async (job) => {
-    if (running < most) running++;
-    else await new Promise<void>((resolve) => waiting.push(resolve));
-    try {
-      return await job();
-    } finally {
-      const next = waiting.shift();
-      if (next === undefined) running--;
-      else next();
-    }
-  };
 }
 
 /** Limits compilers and linkers to the number of cores. */
