@@ -3,8 +3,8 @@
 /** The version of the npm package with LLVM as WebAssembly. sdk/link/wasm-llvm.mjs needs this exact build. */
 export const wasmLlvmVersion = '22.0.0-git20695-13';
 
-/** The releases of conda-forge and Debian. Others of LLVM 22 do not count, since each has its own bugs. */
-export const testedLlvm = ['22.1.6', '22.1.8'];
+/** The native releases with which CI runs those programs. Others of LLVM 22 have bugs of their own. */
+export const testedLlvm = ['22.1.8'];
 
 /** The minor versions of Rust that the target is written for, and their LLVM. A newer Rust is tried. */
 export const supportedRust = { oldest: 95, newest: 97, llvm: 22 };
