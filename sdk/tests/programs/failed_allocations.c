@@ -6,8 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FAILS(call, error) \
-  if (errno = 0, (call) != NULL || errno != (error)) printf("%s, %zu: %d\n", #call, size, errno)
+static void Check(const void *block, int error, const char *call, size_t size) {
+  if (block == NULL && errno == error) return;
+  printf("%s, %zu: %p, errno %d\n", call, size, block, errno);
+  exit(1);
+}
+
+#define FAILS(call, error) (errno = 0, Check(call, error, #call, size))
 
 int main(void) {
   // The second block has pages of its own.
