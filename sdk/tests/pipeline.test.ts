@@ -103,7 +103,9 @@ extern "C" [[gnu::always_inline]] void work() { Guard guard; jump(); }`,
 
 test('empty assembly takes a constant in a register or in memory', async (t) => {
   const cwd = temporaryDirectory(t);
-  const uses = ['rm', 'r,m', 'g'].map((kind) => `__asm__ volatile("" : : "${kind}"(7) : "memory");`);
+  const uses = ['rm', 'r,m', 'g'].map(
+    (kind) => `__asm__ volatile("" : : "${kind}"(7) : "memory");`,
+  );
   const stdin = `int main(void) { ${uses.join('')} }`;
   await runOk(drivers.cc, ['-O2', '-xc', '-'], { cwd, stdin });
   await assertIsRight(join(cwd, 'a.out'));

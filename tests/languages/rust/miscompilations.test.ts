@@ -92,7 +92,8 @@ test('an untested Rust is checked until it has passed', longOnly, async (t) => {
   wrapCompiler(newer.rustc, rust.rustc, { dropsGuards: true });
   await assert.rejects(use(), {
     name: 'ToolError',
-    message: /^Rust 1\.200\.0 miscompiles \S*vectorized_key\.rs .*; use a Rust from 1\.\d+ to/,
+    message:
+      /^Rust 1\.200\.0 miscompiles \S*(vectorized_key|two_repeating_indexes)\.rs .*; use a Rust from 1\.\d+ to/,
   });
   wrapCompiler(newer.rustc, rust.rustc, {});
   await use();

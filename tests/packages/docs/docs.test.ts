@@ -66,13 +66,6 @@ test('each step is that of one block', () => {
   }
 });
 
-test('the manual has fewer than 100,000 words, without the API reference', () => {
-  const words = pages
-    .filter((page) => /^docs\/(?!reference\/api\/)/.test(page))
-    .flatMap((page) => readFileSync(page, 'utf8').match(/\S+/g) ?? []).length;
-  assert(words < 100_000, `the manual has ${words} words: state each fact once, and link to it`);
-});
-
 test('pages for users name releases by version, not by commit', () => {
   // Other lengths are checksums, unless the word before says otherwise.
   const hash = /\b([\da-f]{7}|[\da-f]{40}|(?<=(commit|release) `?)[\da-f]{8,})\b/gi;

@@ -1,0 +1,17 @@
+/* LLVM 22 assumes that malloc and its relatives leave errno alone. With musl's accessor, which is
+   `const`, it would take the value from before such a call. */
+#include_next <errno.h>
+
+#ifndef BACKTAB_ERRNO_H
+#define BACKTAB_ERRNO_H
+
+#ifdef __cplusplus
+extern "C"
+#endif
+    int*
+    __current_errno_location(void) __asm__("__errno_location") __attribute__((__nothrow__));
+
+#undef errno
+#define errno (*__current_errno_location())
+
+#endif
