@@ -40,7 +40,18 @@ void Compilation::SplitCoroutines() {
 void Compilation::Finish(const Job& more_options) {
   CompileJob step = NextStep();
   step.Add(more_options);
-  Run(step);
+  if (step.action != "-emit-llvm") return Run(step);
+  step.output = directory_ + "/stage.ll";
+  TakeModule(step);
+  if (status_ != 0) return;
+  // The first line would name the temporary file.
+  if (module_.starts_with("; ModuleID = ") && !Mentions(job_.input, "\n"))
+    module_.replace(0, module_.find('\n'), "; ModuleID = '" + job_.input + "'");
+  if (job_.output == "-") {
+    PrintOutput(module_);
+  } else if (!WriteFile(job_.output, module_)) {
+    Fail("cannot write " + job_.output);
+  }
 }
 
 Compilation Compilation::OfOptimizedIr(const std::string& path) const {
@@ -95,7 +106,7 @@ void Compilation::TakeModule(const CompileJob& step) {
   Run(step);
   module_ = status_ == 0 ? ReadFile(step.output).value_or("") : "";
   if (!step.WritesIr()) module_ = ModuleInYaml(module_);
-  if (status_ == 0 && !module_.starts_with("; ModuleID = ")) {
+  if (status_ == 0 && !Mentions(module_, "\ntarget triple = ")) {
     Fail(job_.clang + " has not written the IR that backtab must check for " + job_.input +
          "; remove options that stop it early, or set up backtab with a tested LLVM");
   }

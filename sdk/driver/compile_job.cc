@@ -15,6 +15,8 @@ bool IsActionWithCode(std::string_view word) {
 bool IsActionWithoutCode(std::string_view word) {
   constexpr auto kActions = std::to_array<std::string_view>({"-E",
                                                              "-Eonly",
+                                                             "-emit-llvm-only",
+                                                             "-emit-codegen-only",
                                                              "-fsyntax-only",
                                                              "-analyze",
                                                              "-emit-pch",

@@ -225,11 +225,12 @@ CompileResult CompileInSteps(CompileJob job, const PassSwitches& switches,
     module = WithSyscallTypes(std::move(module), front_end, directory, run);
     if (counts_regions) module = WithCountersForFlags(module);
     module = WithRepairedFrontEnd(WithOperandsInRegisters(std::move(module)), job);
-    if (job.Optimizes()) module = WithScalarWrappingLoops(module);
     if (FindSanitizers(job.options).address) module = WithSanitizerEdits(module, job);
     if (may_be_large && MayBeHugeScanner(ReadFile(job.input).value_or("")))
       module = WithUnoptimizedScanners(module);
   }
+  if (job.Optimizes())
+    unit.module() = WithScalarWrappingLoops(unit.module(), job.HasPrefix("-flto"));
 
   if (job.WritesIr() && job.Has("-disable-llvm-passes")) {
     // As with -save-temps, a later job optimizes.

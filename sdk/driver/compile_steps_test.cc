@@ -30,7 +30,7 @@ std::vector<bool> Compile(const std::string& machine_code, int status = 0) {
   const std::string directory = MakeTemporaryDirectory().value_or("");
   const std::string source = directory + "/scanner.c";
   WriteFile(source, "#define GO goto next\n");
-  std::string yaml = "--- |\n  ; ModuleID = 'scanner.c'\n  \n  define void @f() {\n";
+  std::string yaml = "--- |\n  \n  target triple = \"wasm32\"\n  \n  define void @f() {\n";
   for (int i = 1; i < 2000; ++i) {
     yaml += "    br label %" + std::to_string(i) + "\n  \n  " + std::to_string(i) + ":\n";
   }
@@ -38,7 +38,7 @@ std::vector<bool> Compile(const std::string& machine_code, int status = 0) {
   std::vector<bool> writers;
   const auto run = [&](const Job& job, const std::string& messages) {
     const std::string& output = job[job.size() - 4];
-    if (job[2] == "-emit-llvm") return WriteFile(output, "; ModuleID = 'scanner.c'\n") ? 0 : 1;
+    if (job[2] == "-emit-llvm") return WriteFile(output, "\ntarget triple = \"wasm32\"\n") ? 0 : 1;
     if (output != "scanner.o") return WriteFile(output, yaml) ? 0 : 1;
     writers.push_back(std::ranges::count(job, kPassIsOff) > 0);
     return WriteFile(messages, writers.back() ? machine_code : "") && writers.back() ? status : 0;

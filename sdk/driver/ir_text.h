@@ -40,6 +40,18 @@ inline std::string_view InstructionOf(std::string_view line) {
   return line.substr(std::min(value.empty() ? 2 : value.size() + 5, line.size()));
 }
 
+// The name of the function in a definition or a call, which its operands follow in parentheses.
+// For other lines, the result is empty and lies at their end.
+inline std::string_view FunctionBeforeOperands(std::string_view line) {
+  if (!Mentions(line, "(")) return line.substr(line.size());
+  for (std::string_view token; !line.empty(); line.remove_prefix(token.size())) {
+    token = FirstToken(line);
+    if ((token[0] == '@' || token[0] == '%') && line.substr(token.size()).starts_with('('))
+      return token;
+  }
+  return line;
+}
+
 // Splits at the commas that are outside of brackets and quotes. It stops at a closing bracket that
 // has no opening one.
 inline std::vector<std::string_view> SplitOperands(std::string_view text) {

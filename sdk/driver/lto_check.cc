@@ -40,6 +40,10 @@ bool HasBitcode(const std::vector<std::string>& files) {
   return is_found;
 }
 
+bool MayHaveCodeOfLto(std::string_view link_map) {
+  return Mentions(link_map, ".lto.") || Mentions(link_map, "lto.tmp");
+}
+
 int CheckedLinker::Link(Job command, const std::string& messages) {
   // A cached object would not be kept.
   std::erase_if(command, [](const auto& word) { return word.starts_with("--thinlto-cache-dir="); });

@@ -22,6 +22,9 @@ namespace backtab {
 // Whether any of these objects and archives needs link-time optimization.
 bool HasBitcode(const std::vector<std::string>& files);
 
+// Whether the linker's map names an object as it names those of link-time optimization.
+bool MayHaveCodeOfLto(std::string_view link_map);
+
 class CheckedLinker {
  public:
   // `directory` is for temporary files.

@@ -497,7 +497,13 @@ class Driver {
     command.insert(command.begin(), configuration_.linker);
     if (verbose_) PrintError(JobLine(command));
     const auto link = [&] {
-      return lto_linker_ ? lto_linker_->Link(command, messages) : Run(Shorten(command), messages);
+      if (!lto_linker_) {
+        const int status = Run(Shorten(command), messages);
+        // The linker also finds libraries by spellings that the driver does not know.
+        if (!MayHaveCodeOfLto(ReadFile(LinkerOption(command, "-Map")).value_or(""))) return status;
+        lto_linker_.emplace(configuration_, temporary_, PlainRunner());
+      }
+      return lto_linker_->Link(command, messages);
     };
     const int status = link();
     if (status == 0 ||

@@ -7,6 +7,7 @@
 #include "dlopen_modules.h"
 #include "jobs.h"
 #include "link_step.h"
+#include "lto_check.h"
 #include "object_file.h"
 #include "shared_archives.h"
 #include "system.h"
@@ -257,8 +258,12 @@ std::string SharedObjectLink::AsModule(const std::string& option,
   }
   command.insert(command.end(), {"--whole-archive", own, "--no-whole-archive", path, "-o", module});
   AddLandingPadContext(command);
-  if (Run(command) != 0 || !write_(module, AsSharedObject(read_(module).value_or(""), {})))
-    return option;
+  const std::string messages = temporary_ / "module-messages";
+  const int status = HasBitcode({path})
+                         ? CheckedLinker(configuration_, temporary_, Run).Link(command, messages)
+                         : Run(command, messages);
+  PrintError(read_(messages).value_or(""));
+  if (status != 0 || !write_(module, AsSharedObject(read_(module).value_or(""), {}))) return option;
   return option.substr(0, option.find('=')) + "=" + module;
 }
 

@@ -11,16 +11,6 @@ namespace {
 
 constexpr std::string_view kByValue = " byval(";
 
-// The name of the function in a definition or a call, which its operands follow in parentheses.
-std::string_view FunctionBeforeOperands(std::string_view line) {
-  for (std::string_view token; !line.empty(); line.remove_prefix(token.size())) {
-    token = FirstToken(line);
-    if ((token[0] == '@' || token[0] == '%') && line.substr(token.size()).starts_with('('))
-      return token;
-  }
-  return line;
-}
-
 std::string_view AfterPart(std::string_view line, std::string_view part) {
   return line.substr(part.data() + part.size() - line.data());
 }
@@ -106,14 +96,16 @@ std::string WithSafeTailCallArguments(std::string_view module) {
       definition_in_result = result.size();
     }
     const std::string_view instruction = InstructionOf(line);
-    if (instruction.starts_with("tail call ") && Mentions(line, kByValue)) {
-      result.append(line.data(), instruction.data()).append(instruction.substr(5));
-    } else if (instruction.starts_with("musttail call ") && Mentions(line, kByValue)) {
+    const bool is_required = instruction.starts_with("musttail call ");
+    if ((!is_required && !instruction.starts_with("tail call ")) || !Mentions(line, kByValue)) {
+      result += line;
+    } else if (!is_required || FunctionBeforeOperands(line).empty()) {
+      result.append(line.data(), instruction.data())
+          .append(instruction.substr(instruction.find("call ")));
+    } else {
       const std::string prefix = std::string(kAddedName) + "tail" + std::to_string(calls++);
       RemoveByValue(result, definition_in_result);
       result += CallWithArgumentsInPlace(line, definition, prefix);
-    } else {
-      result += line;
     }
     result += '\n';
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <map>
 #include <vector>
 
 #include "ir_function.h"
@@ -53,29 +54,39 @@ std::string_view VectorInOperand(std::string_view operand) {
   return operand.substr(std::min(operand.find("> "), operand.size() - 2) + 2);
 }
 
-// Whether `body` has a select by `condition` between exactly these values.
-bool ChoosesBetween(std::string_view body, std::string_view condition, std::string_view first,
-                    std::string_view second) {
-  const std::string use = " x i1> " + std::string(condition) + ", ";
-  for (std::size_t at = 0; (at = body.find(use, at)) != std::string_view::npos; ++at) {
-    std::string_view rest = body.substr(at + use.size());
-    const std::vector<std::string_view> operands = SplitOperands(TakeTextLine(rest));
-    if (operands.size() < 2) continue;
-    const std::array chosen = {VectorInOperand(operands[0]), VectorInOperand(operands[1])};
-    if (std::ranges::is_permutation(chosen, std::array{first, second})) return true;
+// The two values of each select of vectors, by its condition.
+using Choices = std::multimap<std::string_view, std::array<std::string_view, 2>>;
+
+Choices ChoicesInFunction(std::string_view body) {
+  Choices choices;
+  while (!body.empty()) {
+    const std::string_view instruction = InstructionOf(TakeTextLine(body));
+    if (!instruction.starts_with("select ") || !Mentions(instruction, " x i1> ")) continue;
+    const std::vector<std::string_view> operands = SplitOperands(instruction);
+    if (operands.size() < 3) continue;
+    choices.insert({VectorInOperand(operands[0]),
+                    {VectorInOperand(operands[1]), VectorInOperand(operands[2])}});
   }
-  return false;
+  return choices;
+}
+
+bool ChoosesBetween(const Choices& choices, std::string_view condition, std::string_view first,
+                    std::string_view second) {
+  const auto [begin, end] = choices.equal_range(condition);
+  return std::any_of(begin, end, [&](const auto& choice) {
+    return std::ranges::is_permutation(choice.second, std::array{first, second});
+  });
 }
 
 // Returns "RESULT = fcmp ORDER <N x TYPE> A, B" as it is, or with a fence for A.
-std::string FencedComparison(std::string_view line, std::string_view body,
+std::string FencedComparison(std::string_view line, const Choices& choices,
                              const std::string& name) {
   const std::size_t begin = line.find(" <") + 1;
   const bool is_inclusive = std::ranges::any_of(
       kInclusiveOrders, [&](auto order) { return line.substr(0, begin).ends_with(order); });
   const std::vector<std::string_view> operands = SplitOperands(line.substr(begin));
   if (!is_inclusive || operands.size() < 2 ||
-      !ChoosesBetween(body, DefinedValue(line), VectorInOperand(operands[0]), operands[1])) {
+      !ChoosesBetween(choices, DefinedValue(line), VectorInOperand(operands[0]), operands[1])) {
     return std::string(line);
   }
   const std::string type(operands[0].substr(0, operands[0].find("> ") + 1));
@@ -90,13 +101,7 @@ std::string FencedComparison(std::string_view line, std::string_view body,
 }  // namespace
 
 bool MayGetWrongVectorInstructions(std::string_view module) {
-  // Other comparisons of a source become none of the four.
-  for (std::size_t at = 0; (at = module.find(" = fcmp ", at)) != std::string_view::npos; ++at) {
-    const std::string_view line = module.substr(at, module.find('\n', at) - at);
-    if (std::ranges::any_of(kInclusiveOrders, [&](auto order) { return Mentions(line, order); }))
-      return true;
-  }
-  return Mentions(module, "<32 x ") || Mentions(module, "<64 x ") ||
+  return Mentions(module, " = fcmp ") || Mentions(module, "<32 x ") || Mentions(module, "<64 x ") ||
          Mentions(module, "llvm.loop.vectorize.width");
 }
 
@@ -110,10 +115,11 @@ bool MayHaveWrongVectorInstructions(std::string_view code) {
 
 std::string WithSafeVectorOperations(std::string_view module) {
   std::string result;
-  std::string_view body;
+  Choices choices;
   while (!module.empty()) {
     const std::string_view line = TakeTextLine(module);
-    if (line.starts_with("define ")) body = module.substr(0, module.find("\n}"));
+    if (line.starts_with("define "))
+      choices = ChoicesInFunction(module.substr(0, module.find("\n}")));
     const std::string_view instruction = InstructionOf(line);
     const auto name = [&] {
       return std::string(kAddedName) + "vector" + std::to_string(result.size());
@@ -123,7 +129,7 @@ std::string WithSafeVectorOperations(std::string_view module) {
     } else if (instruction.starts_with("bitcast <64 x i1> ")) {
       result += BitsInParts(line, 64, name());
     } else if (instruction.starts_with("fcmp ") && Mentions(instruction, " <")) {
-      result += FencedComparison(line, body, name());
+      result += FencedComparison(line, choices, name());
     } else {
       result += line;
     }

@@ -18,6 +18,7 @@ namespace {
 using WrapWidths = std::uint64_t;
 // A divisor or a mask that is a variable. Inlining can make any constant of it.
 constexpr WrapWidths kAnyWidth = 1;
+constexpr WrapWidths kManyWidths = ~WrapWidths{0};
 
 bool Conflict(WrapWidths first, WrapWidths second) {
   return first != 0 && second != 0 && (first != second || first == kAnyWidth);
@@ -25,7 +26,7 @@ bool Conflict(WrapWidths first, WrapWidths second) {
 
 // Two of kAnyWidth must not count as one.
 WrapWidths Joined(WrapWidths first, WrapWidths second) {
-  return Conflict(first, second) ? ~WrapWidths{0} : first | second;
+  return Conflict(first, second) ? kManyWidths : first | second;
 }
 
 WrapWidths WidthOfType(std::string_view text) {
@@ -53,39 +54,49 @@ WrapWidths WidthOfOperands(std::string_view text, bool is_mask) {
 class WrapReader {
  public:
   WrapWidths Read(std::string_view line) {
-    std::string_view rest = InstructionOf(line);
-    const std::string_view opcode = TakeUntil(rest, ' ');
+    std::string_view operands = InstructionOf(line);
+    const std::string_view opcode = TakeUntil(operands, ' ');
+    const std::string_view result = DefinedValue(line);
     if (opcode == "and" || opcode == "urem" || opcode == "srem")
-      return WidthOfOperands(rest, opcode == "and");
+      return WidthOfOperands(operands, opcode == "and");
     // Only ++ and -- compute in a narrow type.
-    if (opcode == "add") return WidthOfType(rest);
-    if (opcode == "alloca") variables_.insert(DefinedValue(line));
-    if (opcode == "trunc") narrowed_.insert(DefinedValue(line));
+    if (opcode == "add") return WidthOfType(operands);
+    if (opcode == "alloca") variables_.insert(result);
+    if (opcode == "load" || opcode == "alloca") return 0;
+    const bool is_shift_right = opcode == "lshr" || opcode == "ashr";
+    WrapWidths widths = 0;
+    bool uses_variable = false;
+    for (std::size_t at = 0; (at = operands.find('%', at)) != std::string_view::npos; ++at) {
+      const std::string_view value = FirstToken(operands.substr(at));
+      if (const auto found = narrowed_.find(value); found != narrowed_.end())
+        widths |= found->second;
+      uses_variable = uses_variable || (opcode == "store" && variables_.contains(value));
+      // The optimizer makes a mask of `i << 30 >> 30` and of `i - i / 4 * 4`.
+      if (is_shift_right && shifted_left_.contains(value)) return kAnyWidth;
+      if ((opcode == "mul" || opcode == "shl") && divided_.contains(value)) return kAnyWidth;
+    }
+    if (opcode == "shl") shifted_left_.insert(result);
+    if (is_shift_right || opcode == "udiv" || opcode == "sdiv") divided_.insert(result);
+    if (opcode == "trunc")
+      narrowed_[result] = WidthOfType(operands.substr(operands.rfind(" to ") + 4));
     // A narrowed value that is just stored in an array is no index.
-    if (opcode != "zext" && opcode != "sext" && opcode != "store" && opcode != "ret") return 0;
-    const WrapWidths width = WidthOfType(TakeUntil(rest, ' '));
-    if (width == 0 || !narrowed_.contains(FirstToken(rest))) return 0;
-    TakeUntil(rest, ',');
-    return opcode != "store" || variables_.contains(FirstToken(rest.substr(5))) ? width : 0;
+    return opcode == "store" && !uses_variable ? 0 : widths;
   }
 
  private:
   std::unordered_set<std::string_view> variables_;
-  std::unordered_set<std::string_view> narrowed_;
+  std::unordered_set<std::string_view> shifted_left_;
+  std::unordered_set<std::string_view> divided_;
+  std::unordered_map<std::string_view, WrapWidths> narrowed_;
 };
-
-std::string_view FirstGlobalIn(std::string_view line) {
-  const std::size_t at = line.find('@');
-  return at == std::string_view::npos ? "" : FirstToken(line.substr(at));
-}
 
 class WrappingLoops {
  public:
-  explicit WrappingLoops(std::string_view module) {
+  WrappingLoops(std::string_view module, bool has_lto) : has_lto_(has_lto) {
     for (std::size_t at = 0; (at = module.find("\ndefine ", at)) != std::string_view::npos;) {
       std::string_view body = module.substr(at + 1, module.find("\n}", at) - at);
       at += body.size();
-      const std::string_view name = FirstGlobalIn(TakeTextLine(body));
+      const std::string_view name = FunctionBeforeOperands(TakeTextLine(body));
       functions_[name].body = body;
       order_.push_back(name);
     }
@@ -109,10 +120,15 @@ class WrappingLoops {
     // Bounds the driver's stack.
     constexpr int kDeepest = 100;
     const auto found = functions_.find(name);
-    if (found == functions_.end()) return 0;
+    if (found == functions_.end()) {
+      // What cannot be seen here may still be inlined.
+      const bool is_unseen = name.starts_with('%') ||
+                             (has_lto_ && name.starts_with('@') && !name.starts_with("@llvm."));
+      return is_unseen ? kManyWidths : 0;
+    }
     Function& function = found->second;
     if (function.is_visited) return function.widths;
-    if (depth > kDeepest) return ~WrapWidths{0};
+    if (depth > kDeepest) return kManyWidths;
     function.is_visited = true;
     WrapReader reader;
     std::unordered_set<std::string_view> before_last;
@@ -128,7 +144,7 @@ class WrappingLoops {
       }
       if (line.starts_with("  br ") && BranchesTo(line, conflicting)) branches_.insert(line.data());
       const WrapWidths widths =
-          reader.Read(line) | WidthsOfFunction(FirstGlobalIn(line), depth + 1);
+          reader.Read(line) | WidthsOfFunction(FunctionBeforeOperands(line), depth + 1);
       if (widths == 0) continue;
       if (Conflict(last, widths)) conflicting.merge(before_last);
       before_last.insert(recent.begin(), recent.end());
@@ -150,6 +166,7 @@ class WrappingLoops {
     return false;
   }
 
+  bool has_lto_;
   std::unordered_map<std::string_view, Function> functions_;
   std::vector<std::string_view> order_;
   std::set<const char*> branches_;
@@ -157,10 +174,10 @@ class WrappingLoops {
 
 }  // namespace
 
-std::string WithScalarWrappingLoops(std::string_view module) {
+std::string WithScalarWrappingLoops(std::string_view module, bool has_lto) {
   constexpr std::string_view kMark = R"(, !{!"llvm.loop.isvectorized", i32 1}})";
   constexpr std::string_view kLoop = ", !llvm.loop ";
-  const std::set<const char*> branches = WrappingLoops(module).FindBranches();
+  const std::set<const char*> branches = WrappingLoops(module, has_lto).FindBranches();
   if (branches.empty()) return std::string(module);
   std::string result;
   std::set<std::string_view> nodes;

@@ -32,6 +32,7 @@ const ways = variants(3, [
   ['-c -emit-llvm -o a.bc', '-O2 -flto=thin a.bc'],
   ['-S -flto -o a.ll', '-c a.ll', 'a.o'],
   ['-S -emit-llvm -Xclang -disable-llvm-passes -o a.ll', '-O2 -S a.ll', 'a.s'],
+  ['-c -flto=thin -o liba.a', '-Wl,--library-path=.,--library=a -lm'],
   ['-c -flto -o a.o', '-shared a.o -o liba.so', '-L. -la'],
 ]);
 const sources = variants(1, [
@@ -99,6 +100,39 @@ extern "C" [[gnu::always_inline]] void work() { Guard guard; jump(); }`,
   );
   await runOk(drivers.cc, ['-O2', '-flto', 'main.c', 'work.cc'], { cwd });
   await assertIsRight(join(cwd, 'a.out'));
+});
+
+test('no spelling of two repeating indexes is vectorized wrongly', longOnly, async (t) => {
+  const cwd = temporaryDirectory(t);
+  const bodies = [
+    'out[i] = Get(ring, head + i) ^ key[i % 4]',
+    'out[i] = ring[(head + i) % 256] ^ key[i - i / 4 * 4]',
+    'out[i] = ring[(u8)(head + i)] ^ key[i << 30 >> 30]',
+    'out[i] = ring[Wrap(head + i, 256)] ^ key[Wrap(i, 4)]',
+    'out[i] = ring[(head + i) % 256] ^ key[callback(i)]',
+    'out[i] = ring[narrow++] ^ key[i & 3]',
+  ];
+  const functions = bodies.map(
+    (
+      body,
+      n,
+    ) => `__attribute__((noinline)) void F${n}(u8* restrict out, u8* ring, u8* key, unsigned head,
+  unsigned length) {
+  unsigned (*callback)(unsigned) = Quarter; u8 narrow = head;
+  for (unsigned i = 0; i < length; i++) ${body};
+}`,
+  );
+  const stdin = `#include <stdio.h>
+typedef unsigned char u8;
+static u8 Get(u8* ring, u8 i) { return ring[i]; }
+static unsigned Wrap(unsigned i, unsigned size) { return i % size; }
+static unsigned Quarter(unsigned i) { return i % 4; }
+${functions.join('\n')}
+u8 out[33], ring[256], key[64] = "abcd????????????"; volatile unsigned head, length = 32;
+int main(void) { ${bodies.map((_, n) => `F${n}(out, ring, key, head, length); printf("%s\\n", out);`).join('')} }`;
+  await runOk(drivers.cc, ['-O2', '-xc', '-'], { cwd, stdin });
+  const { stdout } = await runProgram(join(cwd, 'a.out'));
+  assert.equal(stdout, `${'abcd'.repeat(8)}\n`.repeat(bodies.length));
 });
 
 test('empty assembly takes a constant in a register or in memory', async (t) => {
