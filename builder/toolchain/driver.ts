@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runDriver } from '../../sdk/link/driver.mjs';
 import { nodeSystem } from '../../sdk/link/node-system.mjs';
+import { mallocTuning } from '../malloc-tuning.ts';
 import { thisPlatform } from '../platform.ts';
 
 /**
@@ -10,6 +11,7 @@ import { thisPlatform } from '../platform.ts';
  * @returns the exit status
  */
 export function compile(toolchain: string, name: string, args: readonly string[]): number {
+  Object.assign(process.env, mallocTuning);
   const module = new WebAssembly.Module(readFileSync(join(toolchain, 'driver/driver.wasm')));
   const self = thisPlatform().withSlashes(join(toolchain, 'bin', name));
   return runDriver(module, nodeSystem(), [self, ...args]);

@@ -100,9 +100,9 @@ class BackEnd {
  public:
   BackEnd(Compilation& unit, const PassSwitches& switches, bool may_be_large)
       : edits_(LateEdits(unit.module(), unit.job(), switches)),
-        may_need_repair_(Mentions(unit.module(), " = catchswitch ") ||
-                         Mentions(unit.module(), "@setjmp(") ||
-                         MayGetWrongVectorInstructions(unit.module())),
+        must_be_lowered_(MentionsAny(unit.module(), {" = catchswitch ", "@setjmp("}) ||
+                         MayGetWideMask(unit.module())),
+        may_need_repair_(must_be_lowered_ || MayGetMinimum(unit.module())),
         may_be_large_(may_be_large) {
     const CompileJob& job = unit.job();
     // No pass adds to such a source what would need a repair.
@@ -116,6 +116,7 @@ class BackEnd {
     if (unit.job().WritesObjectForLto()) unit.job().DropLto();
     Edit(unit, Stage::kOptimized);
     if (may_be_large_ && !unit.job().WritesIr() && TryLargeFunctions(unit)) return;
+    if (may_need_repair_ && !must_be_lowered_ && edits_.empty() && TryWithoutMinimum(unit)) return;
     Edit(unit, Stage::kLowered);
     unit.Finish();
   }
@@ -151,6 +152,21 @@ class BackEnd {
     return true;
   }
 
+  // Many files compare floating-point numbers, and few get a minimum of vectors. Checking their
+  // object is cheaper than another step.
+  bool TryWithoutMinimum(Compilation& unit) const {
+    const CompileJob& job = unit.job();
+    if (job.action != "-emit-obj" || IsStream(job.output) || repair_stage_ != Stage::kLowered)
+      return false;
+    Compilation direct = unit;
+    direct.Finish();
+    const std::optional<std::string> object =
+        IsFile(job.output) ? ReadFile(job.output) : std::nullopt;
+    if (!object || MayHaveMinimum(*object)) return false;
+    unit = std::move(direct);
+    return true;
+  }
+
   // Does the work of the pass that is too slow for them.
   bool TryLargeFunctions(Compilation& unit) const {
     unit.RunUntil(Stage::kBranchesExpanded);
@@ -166,6 +182,7 @@ class BackEnd {
   }
 
   std::vector<LateEdit> edits_;
+  bool must_be_lowered_;
   bool may_need_repair_;
   bool may_be_large_;
   Stage repair_stage_;

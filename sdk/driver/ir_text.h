@@ -20,6 +20,10 @@ inline bool Mentions(std::string_view text, std::string_view part) {
   return text.find(part) != std::string_view::npos;
 }
 
+inline bool MentionsAny(std::string_view text, std::initializer_list<std::string_view> parts) {
+  return std::ranges::any_of(parts, [&](std::string_view part) { return Mentions(text, part); });
+}
+
 // The name, keyword, number, string or other character with which `text` begins.
 inline std::string_view FirstToken(std::string_view text) {
   const std::size_t sigil = text.starts_with('%') || text.starts_with('@') ? 1 : 0;

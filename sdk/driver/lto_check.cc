@@ -41,7 +41,7 @@ bool HasBitcode(const std::vector<std::string>& files) {
 }
 
 bool MayHaveCodeOfLto(std::string_view link_map) {
-  return Mentions(link_map, ".lto.") || Mentions(link_map, "lto.tmp");
+  return MentionsAny(link_map, {".lto.", "lto.tmp"});
 }
 
 int CheckedLinker::Link(Job command, const std::string& messages) {
@@ -84,10 +84,10 @@ std::string CheckedLinker::ProblemOfObject(std::string_view object) {
   if (!IsBitcode(section)) return std::string(kUnseen);
   const std::string bitcode(section);
   // Bitcode has the names of its functions as plain text, and an object those of its features.
-  const bool may_need_repair =
-      Mentions(bitcode, "llvm.wasm.") || Mentions(bitcode, "setjmp") ||
-      Mentions(CustomSectionOf(object, "target_features"), "tail-call") ||
-      MayHaveWrongVectorInstructions(object.substr(0, section.data() - object.data()));
+  const std::string_view code = object.substr(0, section.data() - object.data());
+  const bool may_need_repair = MentionsAny(bitcode, {"llvm.wasm.", "setjmp"}) ||
+                               Mentions(CustomSectionOf(object, "target_features"), "tail-call") ||
+                               MayHaveWideMask(code) || MayHaveMinimum(code);
   if (!may_need_repair || good_modules_.contains(bitcode)) return "";
   const std::string path = directory_ + "/linked.bc";
   if (!WriteFile(path, bitcode)) return "cannot write " + path;

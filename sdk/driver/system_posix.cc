@@ -140,6 +140,9 @@ void Remove(const std::string& path) {
 }
 
 int Run(const std::vector<std::string>& command, const std::string& messages) {
+  // As in builder/malloc-tuning.ts, this saves clang a tenth of its time.
+  setenv("GLIBC_TUNABLES",
+         "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=33554432:glibc.malloc.tcache_count=2000", 0);
   const std::vector<char*> arguments = ArgumentVector(command);
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);

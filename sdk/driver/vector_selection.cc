@@ -100,17 +100,20 @@ std::string FencedComparison(std::string_view line, const Choices& choices,
 
 }  // namespace
 
-bool MayGetWrongVectorInstructions(std::string_view module) {
-  return Mentions(module, " = fcmp ") || Mentions(module, "<32 x ") || Mentions(module, "<64 x ") ||
-         Mentions(module, "llvm.loop.vectorize.width");
+bool MayGetWideMask(std::string_view module) {
+  return MentionsAny(module, {"<32 x ", "<64 x ", "llvm.loop.vectorize.width"});
 }
 
-bool MayHaveWrongVectorInstructions(std::string_view code) {
-  // bitmask of i8x16, i16x8, i32x4 and i64x2; pmin and pmax of f32x4 and f64x2.
-  return std::ranges::any_of(
-      std::array{"\xfd\x64", "\xfd\x84\x01", "\xfd\xa4\x01", "\xfd\xc4\x01", "\xfd\xea\x01",
-                 "\xfd\xeb\x01", "\xfd\xf6\x01", "\xfd\xf7\x01"},
-      [&](const char* opcode) { return Mentions(code, opcode); });
+bool MayGetMinimum(std::string_view module) { return Mentions(module, " = fcmp "); }
+
+// bitmask of i8x16, i16x8, i32x4 and i64x2.
+bool MayHaveWideMask(std::string_view code) {
+  return MentionsAny(code, {"\xfd\x64", "\xfd\x84\x01", "\xfd\xa4\x01", "\xfd\xc4\x01"});
+}
+
+// pmin and pmax of f32x4 and f64x2.
+bool MayHaveMinimum(std::string_view code) {
+  return MentionsAny(code, {"\xfd\xea\x01", "\xfd\xeb\x01", "\xfd\xf6\x01", "\xfd\xf7\x01"});
 }
 
 std::string WithSafeVectorOperations(std::string_view module) {

@@ -14,11 +14,13 @@
 
 namespace backtab {
 
-// Whether optimizing this textual IR can produce such an operation.
-bool MayGetWrongVectorInstructions(std::string_view module);
+// Whether optimizing this textual IR can produce the first operation, and the second.
+bool MayGetWideMask(std::string_view module);
+bool MayGetMinimum(std::string_view module);
 
-// Whether WebAssembly code has the bytes of an instruction that LLVM uses for those operations.
-bool MayHaveWrongVectorInstructions(std::string_view code);
+// Whether WebAssembly code has the bytes of an instruction that LLVM uses for them.
+bool MayHaveWideMask(std::string_view code);
+bool MayHaveMinimum(std::string_view code);
 
 // `module` is lowered, textual IR.
 std::string WithSafeVectorOperations(std::string_view module);
