@@ -56,6 +56,8 @@ export interface Answer {
   readonly records?: readonly ResourceRecord[];
   /** The SOA record of the root, which a negative answer carries (RFC 2308). */
   readonly authority?: ResourceRecord;
+  /** Whether the name belongs to other servers, which may have more records. */
+  readonly isOutside?: boolean;
 }
 
 /** Throws a RangeError for what is malformed, as a DataView does beyond its end. */
@@ -155,9 +157,9 @@ export function nameBytes(...labels: readonly string[]): number[] {
 /** Writes a response. With the few records that a name has, it fits into 512 bytes. */
 export function writeResponse(
   { id, flags, question, ednsFlags }: Query,
-  { rcode, records = [], authority }: Answer,
+  { rcode, records = [], authority, isOutside }: Answer,
 ): Uint8Array {
-  const isAuthoritative = rcode === Rcode.NOERROR || rcode === Rcode.NXDOMAIN;
+  const isAuthoritative = !isOutside && (rcode === Rcode.NOERROR || rcode === Rcode.NXDOMAIN);
   const echoed = flags & (OPCODE | RD | CD);
   const hasEdns = ednsFlags !== undefined;
   const record = (owner: readonly number[], { type, data }: ResourceRecord): number[] => [

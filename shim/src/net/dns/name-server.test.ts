@@ -104,6 +104,12 @@ test('c-ares finds the names that getaddrinfo has, and no others', async (t) => 
   await assert.rejects(resolver.resolvePtr('1.0.0.10.in-addr.arpa'), { code: 'ENOTFOUND' });
 });
 
+test('the empty answer for an outside name is not authoritative', async (t) => {
+  const stack = await node(t, { outside: { gateway: 'ws://127.0.0.1:1', connect: ['a.b:443'] } });
+  const query = bytes('1234 0100 0001 0000 0000 0000 0161 0162 00 000f 0001');
+  assert.match(await ask(stack, query), /^1234818000010000/);
+});
+
 const SOA = `00 0006 0001 00000000 002f 096c6f63616c686f737400 066e6f626f6479 07696e76616c6964 00 ${'00'.repeat(20)}`;
 const DOTTED = '1064622e64656d6f2e696e7465726e616c 00 0001 0001';
 
@@ -216,6 +222,7 @@ test("a program's own server gets the queries while it has the port", async (t) 
   const listener = await listening(stack, 'ipv4', 53);
   await sendAll(await connected(stack, NAME_SERVER), QUERY);
   assert.equal(hex(await receiveExactly(await accepted(listener), QUERY.length)), hex(QUERY));
+  assert.equal(await ask(stack, QUERY), hex(RESPONSE));
   listener.close();
   await connected(stack, NAME_SERVER);
 });

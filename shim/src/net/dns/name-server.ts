@@ -26,6 +26,10 @@ const SOA: ResourceRecord = {
   data: [...nameBytes('localhost'), ...nameBytes('nobody', 'invalid'), ...new Uint8Array(20)],
 };
 
+/** Whether a record has an address of 198.18.0.0/15, which stands for an outside name (outside.ts). */
+const isStandIn = ({ type, data: [first, second] }: ResourceRecord): boolean =>
+  type === Type.A && first === 198 && (second === 18 || second === 19);
+
 /**
  * The name server that a node's /etc/resolv.conf names, for programs with a resolver of their own. It
  * binds no port: the stack hands it what no socket of the program takes. Each query is answered as
@@ -82,7 +86,12 @@ export class NameServer {
     try {
       const all = await this.#recordsOf(labels);
       const records = all.filter((record) => type === Type.ANY || record.type === type);
-      return { rcode: Rcode.NOERROR, records, ...(records.length === 0 && { authority: SOA }) };
+      return {
+        rcode: Rcode.NOERROR,
+        records,
+        isOutside: all.some(isStandIn),
+        ...(records.length === 0 && { authority: SOA }),
+      };
     } catch (failure) {
       // REFUSED for a name that the policy forbids would make resolvers retry until their timeout.
       const isUnknown =
