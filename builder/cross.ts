@@ -32,6 +32,6 @@ export function runnerCommand(
   runner: readonly string[],
   cross: () => string,
 ): string[] {
-  if (runner.length === 0) return [join(cross(), 'bin/run')];
+  if (runner.length === 0) return [join(cross(), 'bin/run'), '--no-commands'];
   return [join(root, 'backtab'), ...runner, ...(runner[0] === 'sim' ? ['--'] : [])];
 }

@@ -21,14 +21,18 @@
  * | To a supervisor | Payload |
  * |---|---|
  * | `d`, `p`, `a`, `e`, `k` | As from the client, for the command |
- * | `m` | A umask, which is added to the client's |
+ * | `m` | The umask. A node's initial one is added to the client's |
+ * | `n`, `g` | The set of ignored signals; gives the command a process group |
+ * | `1`, `2` | A file to which that stream appends |
+ * | `0` | At most a page of input; empty at its end |
  * | `f`, `o` | A file for standard input; its offset, as text |
- * | `s` | For each standard stream: the digit of one of the client's, `c` closed, `f` that file, `=` the same as standard output, or `p` a new pipe |
+ * | `s` | For each standard stream: the digit of one of the client's, `c` closed, `f` its file, `n` /dev/null, `=` the same as standard output, or `p` a new pipe |
  * | `r`, `x` | Runs the command; exits without killing its background jobs |
  *
  * | From a supervisor | Payload |
  * |---|---|
  * | `i` | The answer to `s`: its directory's name in /proc, where the pipes can be opened |
+ * | `t` | The answer to `0`: how many bytes the command has read. Fewer than all mean that it reads no more |
  * | `o`, `x` | At the command's end: the offset of standard input, as text; the status of `waitpid` |
  * | `!` | Why it has failed |
  */

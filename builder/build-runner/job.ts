@@ -112,7 +112,10 @@ class Job {
     const variables = this.#texts('e').map((text) => text.split(/=(.*)/s, 2));
     const isMerged = stderr === '=';
     const program = resolve(cwd, ...this.#texts('p'));
-    const env = Object.fromEntries(variables.map(([name = '', value = '']) => [name, value]));
+    // sdk/cross/running.sh sets that variable.
+    const { BACKTAB_NO_COMMANDS: noCommands, ...env } = Object.fromEntries(
+      variables.map(([name = '', value = '']) => [name, value]),
+    );
     if (isSimulatedTest(program, env)) {
       throw new ToolError(
         'this test of a build with --sim would run outside the simulator; put "backtab sim --test --" before the program, or exclude the test',
@@ -139,6 +142,7 @@ class Job {
         process: {
           cwd: knowsDirectory ? cwd : '/',
           isMerged,
+          mayRunNative: noCommands === undefined,
           closed: { stdin: stdin === 'c', stdout: stdout === 'c', stderr: stderr === 'c' },
         },
         wantsInput: (bytes) => void this.#send('0', bytes),

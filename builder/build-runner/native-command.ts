@@ -2,7 +2,7 @@
  * A native program that a build's program has executed, such as the shell of `system`. A supervisor runs
  * it (sdk/cross/supervisor.c), and this connects it to the process that stands for it in the node.
  */
-import { constants, openSync, rmSync } from 'node:fs';
+import { constants, openSync, readSync, rmSync } from 'node:fs';
 import { createServer, Socket } from 'node:net';
 import { dirname } from 'node:path';
 import type { NativeCommand, NativeStream } from '../../shim/src/tool.ts';
@@ -14,6 +14,12 @@ import { requireSharedDirectory } from './working-directory.ts';
 
 /** A shell's status for a command that it has found and cannot run, in the form of `waitpid`. */
 const CANNOT_RUN = 126 << 8;
+
+/** The status of a command that has succeeded, but whose streams have not. */
+const LOST_DATA = 1 << 8;
+
+/** The most that Linux lets a pipe hold by default. */
+const LARGEST_PIPE = 1 << 20;
 
 /** What a command needs of the client whose program has started it. */
 export interface Client {
@@ -36,6 +42,11 @@ export class RunningCommand {
   readonly #stop = new AbortController();
   #supervisor: Socket | undefined;
   #hasExited = false;
+  #hasLostData = false;
+  /** Aborted when the command has died of a signal. */
+  readonly #death = new AbortController();
+  /** The input that the supervisor has been sent last. */
+  #offered = { size: 0, isConsumed: false };
 
   constructor(port: MessagePort, client: Client) {
     this.#process = new RemoteProcess(port);
@@ -77,21 +88,28 @@ export class RunningCommand {
     const descriptors = `/proc/${textOf((await receive()).payload)}/fd`;
     const outputs = command.streams.map(({ kind }, fd) => {
       if (kind === 'same-as-stdout') return this.#process.call('close', fd);
-      if (kind !== 'other') return Promise.resolve();
-      const pipe = this.#openPipe(`${descriptors}/${fd}`, fd === 0);
-      return fd === 0 ? Promise.resolve(void this.#copyInput(pipe)) : this.#copyOutput(pipe, fd);
+      if (kind !== 'other' || fd === 0) return Promise.resolve();
+      return this.#copyOutput(
+        openSync(`${descriptors}/${fd}`, constants.O_RDONLY | constants.O_NONBLOCK),
+        fd,
+      );
     });
     this.#send('r', 0);
     void this.#forwardSignals();
-    const offset = Number(textOf((await receive()).payload));
-    const status = numberIn((await receive()).payload);
     const [input] = command.streams;
+    if (input?.kind === 'other') void this.#offerInput();
+    let answer = await receive();
+    for (; answer.type === 't'; answer = await receive())
+      await this.#takeInput(numberIn(answer.payload));
+    const offset = Number(textOf(answer.payload));
+    const status = numberIn((await receive()).payload);
+    if ((status & 0x7f) !== 0) this.#death.abort();
     if (input?.kind === 'file' && offset !== input.offset) await this.#process.call('seek', offset);
     await Promise.all(outputs);
     this.#hasExited = true;
     // The supervisor hangs up when the last background job has ended.
     void receive().catch(() => this.kill());
-    return status;
+    return status === 0 && this.#hasLostData ? LOST_DATA : status;
   }
 
   async #connect(): Promise<Socket> {
@@ -112,16 +130,30 @@ export class RunningCommand {
     }
   }
 
-  #request({ path, cwd, args, env, umask, streams }: NativeCommand): void {
+  #request({
+    path,
+    cwd,
+    args,
+    env,
+    umask,
+    ignoredSignals,
+    hasOwnGroup,
+    streams,
+  }: NativeCommand): void {
     this.#send('p', path);
     this.#send('d', cwd);
     this.#send('m', umask);
+    this.#send('n', ignoredSignals);
+    if (hasOwnGroup) this.#send('g', 0);
     for (const argument of args) this.#send('a', argument);
     for (const variable of env) this.#send('e', variable);
     const [input] = streams;
     if (input?.kind === 'file') {
       this.#send('f', input.path);
       this.#send('o', Buffer.from(String(input.offset)));
+    }
+    for (const [fd, stream] of streams.entries()) {
+      if (stream.kind === 'appended') this.#send(String(fd), stream.path);
     }
     this.#send('s', Buffer.from(streams.map((stream, fd) => this.#letterOf(stream, fd)).join('')));
   }
@@ -130,13 +162,9 @@ export class RunningCommand {
     const { terminals } = this.#client;
     if (stream.kind === 'inherited') return String(stream.number);
     if (stream.kind === 'terminal') return String(terminals.includes(fd) ? fd : terminals[0]);
-    return { closed: 'c', file: 'f', 'same-as-stdout': '=', other: 'p' }[stream.kind];
-  }
-
-  #openPipe(path: string, writable: boolean): Socket {
-    const { O_RDONLY, O_WRONLY, O_NONBLOCK } = constants;
-    const fd = openSync(path, (writable ? O_WRONLY : O_RDONLY) | O_NONBLOCK);
-    return this.#own(new Socket({ fd, writable, readable: !writable }));
+    return { closed: 'c', null: 'n', file: 'f', appended: 'f', 'same-as-stdout': '=', other: 'p' }[
+      stream.kind
+    ];
   }
 
   #own(socket: Socket): Socket {
@@ -145,27 +173,62 @@ export class RunningCommand {
     return socket.on('error', ignore);
   }
 
-  async #copyInput(pipe: Socket): Promise<void> {
-    for (let error; !error;) {
-      const bytes = await this.#process.call('read').catch(ignore);
-      if (!bytes?.length) break;
-      error = await new Promise((written) => pipe.write(bytes, written));
-    }
-    pipe.destroy();
-    // Its writer must learn that the command reads no more.
-    await this.#process.call('close', 0);
+  async #offerInput(): Promise<void> {
+    const { bytes, isConsumed } = await this.#process.call('peek').catch(async (error: unknown) => {
+      await this.#reportLoss('read its input', error);
+      return { bytes: new Uint8Array(0), isConsumed: false };
+    });
+    this.#offered = { size: bytes.length, isConsumed };
+    this.#send('0', bytes);
   }
 
-  async #copyOutput(pipe: Socket, fd: number): Promise<void> {
+  /** Consumes as much of the offered input as the command has read. */
+  async #takeInput(count: number): Promise<void> {
+    const { size, isConsumed } = this.#offered;
+    if (!isConsumed) {
+      await this.#process
+        .call('skip', count)
+        .catch((error: unknown) => this.#reportLoss('read its input', error));
+    } else if (count < size) {
+      await this.#client.report(
+        `a command has left ${size - count} bytes of its input unread, which are lost; give it </dev/null`,
+      );
+    }
+    // Otherwise the writer must learn that the command reads no more.
+    if (count === size) void this.#offerInput();
+    else await this.#process.call('close', 0);
+  }
+
+  async #copyOutput(source: number, fd: number): Promise<void> {
+    const pipe = this.#own(new Socket({ fd: source, writable: false }));
     void this.#process.call('hungUp', fd).then(() => pipe.destroy());
+    let rest: Uint8Array[] = [];
+    // Descendants may keep the pipe open, and the program may be waiting for the status.
+    this.#death.signal.addEventListener('abort', () => {
+      if (!pipe.destroyed) rest = takeBuffered(pipe, source);
+      pipe.destroy();
+    });
+    const write = (bytes: Uint8Array): Promise<boolean> =>
+      this.#process.call('write', fd, bytes).catch(async (error: unknown) => {
+        await this.#reportLoss('write its output', error);
+        return false;
+      });
+    let isOpen = true;
     try {
       for await (const bytes of pipe) {
-        if (bytes instanceof Uint8Array) await this.#process.call('write', fd, bytes);
+        // Leaving the loop closes the pipe, so the command's next write fails.
+        if (bytes instanceof Uint8Array && !(isOpen = await write(bytes))) break;
       }
     } catch {
-      // The command's next write fails.
+      // The pipe was destroyed.
     }
+    if (isOpen) await write(Buffer.concat(rest));
     await this.#process.call('close', fd);
+  }
+
+  #reportLoss(action: string, error: unknown): Promise<void> {
+    this.#hasLostData = true;
+    return this.#client.report(`a command cannot ${action}: ${messageOf(error)}`);
   }
 
   async #forwardSignals(): Promise<void> {
@@ -175,4 +238,17 @@ export class RunningCommand {
   #send(type: string, payload: Uint8Array | number): void {
     this.#supervisor?.write(encodeFrame(type, payload));
   }
+}
+
+/** What has been written to a pipe so far. `fd` is its descriptor. */
+function takeBuffered(pipe: Socket, fd: number): Uint8Array[] {
+  const chunks: Uint8Array[] = [];
+  for (let bytes: unknown; (bytes = pipe.read()) instanceof Uint8Array;) chunks.push(bytes);
+  const last = Buffer.alloc(LARGEST_PIPE);
+  try {
+    chunks.push(last.subarray(0, readSync(fd, last)));
+  } catch {
+    // EAGAIN: it is empty.
+  }
+  return chunks;
 }

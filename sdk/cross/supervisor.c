@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -20,6 +21,9 @@
 // A shell's status for a command that it has found and cannot run.
 enum { kCannotRun = 126 };
 
+// A node starts with this umask, whatever the client's is.
+enum { kInitialMask = 022 };
+
 // A list that ends with NULL.
 struct Words {
   char **items;
@@ -28,7 +32,12 @@ struct Words {
 
 static const char *path = "";
 static struct Words arguments, variables;
-static int input_file = -1;
+// The files that the runner has named for the standard streams.
+static int files[3] = {-1, -1, -1};
+// The writing end of relayed input, and how many bytes of it the runner awaits an answer for.
+static int input_pipe = -1, offered;
+static unsigned ignored_signals;
+static bool has_own_group;
 // Zero unless the command is running.
 static pid_t command;
 
@@ -60,12 +69,10 @@ static void Require(bool succeeded, const char *subject) {
 }
 
 // Returns the payload with a NUL behind it. The caller owns it.
-static char *ReceiveFrame(uint32_t *type) {
-  struct Header header;
-  if (!ReceiveAll(&header, sizeof header)) KillAll();
-  char *const payload = calloc(header.size + 1, 1);
-  if (!payload || !ReceiveAll(payload, header.size)) KillAll();
-  *type = header.type;
+static char *ReceiveFrame(struct Header *header) {
+  if (!ReceiveAll(header, sizeof *header)) KillAll();
+  char *const payload = calloc(header->size + 1, 1);
+  if (!payload || !ReceiveAll(payload, header->size)) KillAll();
   return payload;
 }
 
@@ -83,12 +90,46 @@ static void Append(struct Words *words, char *word) {
   items[words->count] = NULL;
 }
 
-// The runner opens the other end through /proc.
+// The runner opens the other end of an output through /proc.
 static int OpenPipe(int stream) {
   int ends[2];
   Require(pipe2(ends, O_CLOEXEC) == 0, "pipe");
-  close(ends[stream == STDIN_FILENO]);
-  return ends[stream != STDIN_FILENO];
+  if (stream != STDIN_FILENO) {
+    close(ends[0]);
+    return ends[1];
+  }
+  input_pipe = ends[1];
+  // A pipe of one page is writable only when it is empty.
+  Require(fcntl(input_pipe, F_SETPIPE_SZ, 1) > 0, "pipe");
+  return ends[0];
+}
+
+static void OpenFile(int stream, const char *name, int flags) {
+  files[stream] = open(name, flags | O_CLOEXEC);
+  Require(files[stream] >= 0, name);
+}
+
+static void CloseInput(void) {
+  close(input_pipe);
+  input_pipe = -1;
+}
+
+static void OfferInput(const char *bytes, int size) {
+  if (input_pipe < 0) return;
+  if (size == 0) {
+    CloseInput();
+  } else if (write(input_pipe, bytes, size) == size) {
+    offered = size;
+  } else {
+    SendNumber('t', 0);
+  }
+}
+
+static void ReportTakenInput(void) {
+  int unread = 0;
+  ioctl(input_pipe, FIONREAD, &unread);
+  SendNumber('t', offered - unread);
+  offered = 0;
 }
 
 // Gives this process the command's standard streams, and tells the runner where they are.
@@ -98,7 +139,8 @@ static void ArrangeStreams(const char letters[3]) {
     const char letter = letters[stream];
     const int shared = letter == '=' ? sources[1] : letter == 'c' ? stream : letter - '0';
     sources[stream] = letter == 'p'   ? OpenPipe(stream)
-                      : letter == 'f' ? input_file
+                      : letter == 'f' ? files[stream]
+                      : letter == 'n' ? open("/dev/null", O_RDWR | O_CLOEXEC)
                                       : fcntl(shared, F_DUPFD_CLOEXEC, 3);
   }
   for (int stream = 0; stream < 3; ++stream) {
@@ -111,19 +153,24 @@ static void ArrangeStreams(const char letters[3]) {
   SendText('i', self);
 }
 
+static void SetMask(mode_t mask) { umask(mask == kInitialMask ? umask(0) | mask : mask); }
+
 static void ReceiveRequest(void) {
-  for (uint32_t type = 0; type != 'r';) {
-    char *const payload = ReceiveFrame(&type);
+  for (struct Header header = {0}; header.type != 'r';) {
+    char *const payload = ReceiveFrame(&header);
+    const uint32_t type = header.type;
     if (type == 'p') {
       path = payload;
     } else if (type == 'a' || type == 'e') {
       Append(type == 'a' ? &arguments : &variables, payload);
     } else {
       if (type == 'd') Require(chdir(payload) == 0, payload);
-      if (type == 'm') umask(umask(0) | NumberIn(payload));
-      if (type == 'f') input_file = open(payload, O_RDONLY | O_CLOEXEC);
-      if (type == 'f') Require(input_file >= 0, payload);
-      if (type == 'o') lseek(input_file, strtoll(payload, NULL, 10), SEEK_SET);
+      if (type == 'm') SetMask(NumberIn(payload));
+      if (type == 'n') ignored_signals = NumberIn(payload);
+      if (type == 'g') has_own_group = true;
+      if (type == 'f') OpenFile(STDIN_FILENO, payload, O_RDONLY);
+      if (type == '1' || type == '2') OpenFile((int)type - '0', payload, O_WRONLY | O_APPEND);
+      if (type == 'o') lseek(files[STDIN_FILENO], strtoll(payload, NULL, 10), SEEK_SET);
       if (type == 's') ArrangeStreams(payload);
       free(payload);
     }
@@ -135,7 +182,9 @@ static _Noreturn void Execute(void) {
   // SIGPIPE is the client's own choice.
   for (int number = 1; number < NSIG; ++number) {
     if (signal(number, SIG_DFL) == SIG_IGN && number != SIGPIPE) signal(number, SIG_IGN);
+    if (number < 32 && (ignored_signals >> (number - 1) & 1)) signal(number, SIG_IGN);
   }
+  if (has_own_group) setpgid(0, 0);
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, NULL);
@@ -156,6 +205,8 @@ static void Reap(void) {
     }
     if (child != command) continue;
     command = 0;
+    if (offered) ReportTakenInput();
+    CloseInput();
     char offset[24];
     snprintf(offset, sizeof offset, "%lld", (long long)lseek(STDIN_FILENO, 0, SEEK_CUR));
     SendText('o', offset);
@@ -176,20 +227,25 @@ _Noreturn void Supervise(void) {
   Require(child >= 0, "fork");
   if (child == 0) Execute();
   command = child;
+  // A signal may come before the child has done this.
+  if (has_own_group) setpgid(child, child);
   // A pipe must end when the command closes it. A file stays open for its offset.
-  if (input_file < 0) close(STDIN_FILENO);
+  if (files[STDIN_FILENO] < 0) close(STDIN_FILENO);
   close(STDOUT_FILENO);
   close(STDERR_FILENO);
   for (;;) {
-    struct pollfd ends[] = {{runner, POLLIN, 0}, {children, POLLIN, 0}};
-    if (poll(ends, 2, -1) < 0) continue;
+    struct pollfd ends[] = {
+        {runner, POLLIN, 0}, {children, POLLIN, 0}, {offered ? input_pipe : -1, POLLOUT, 0}};
+    if (poll(ends, 3, -1) < 0) continue;
+    if (ends[2].revents) ReportTakenInput();
     struct signalfd_siginfo event;
     if (ends[1].revents && read(children, &event, sizeof event) > 0) Reap();
     if (!ends[0].revents) continue;
-    uint32_t type;
-    char *const payload = ReceiveFrame(&type);
-    if (type == 'x') _exit(0);
-    if (command) kill(command, NumberIn(payload));
+    struct Header header;
+    char *const payload = ReceiveFrame(&header);
+    if (header.type == 'x') _exit(0);
+    if (header.type == '0') OfferInput(payload, (int)header.size);
+    if (header.type == 'k' && command) kill(has_own_group ? -command : command, NumberIn(payload));
     free(payload);
   }
 }

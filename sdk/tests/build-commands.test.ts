@@ -14,6 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { runnerCommand } from '../../builder/cross.ts';
 import { drivers, programs, root, run, runOk } from '../../tests/support/sdk.ts';
 import { longOnly } from '../../tests/support/settings.ts';
 import { until } from '../../tests/support/until.ts';
@@ -56,6 +57,18 @@ test('system, popen, posix_spawn and exec do in a build what they do natively', 
   assert.match(expected.stdout, /1 name\n +1 status 4\n$/);
   const actual = await run(launcher, ['env', 'sh', '-c', script], { cwd: project(), env, stdin });
   assert.deepEqual(actual, expected);
+});
+
+test('a failed stream fails its command, and popen needs no pclose', async () => {
+  const { status, stdout, stderr } = await run(launcher, ['env', './tool', 'a', 'b'], {
+    cwd: project(),
+    env,
+  });
+  assert.match(
+    stderr,
+    /cannot write its output: insufficient space\n.*cannot read its input: is directory\n$/,
+  );
+  assert.deepEqual([status, stdout], [0, 'full: exit 1\ndirectory: exit 1\na\nb\n']);
 });
 
 for (const [victim, signal] of [
@@ -116,6 +129,11 @@ add_custom_target(generate ALL WORKING_DIRECTORY "\${CMAKE_SOURCE_DIR}" VERBATIM
 /** Each runs inside a build, and gives the program the machine's shell as a file. */
 const otherWays = {
   spawn: [process.execPath, 'spawn.mjs'],
+  'cargo and go': [
+    ...runnerCommand(root, [], () => join(env.BACKTAB_PREFIX, 'share/backtab')),
+    'tool',
+    'true',
+  ],
   run: [
     'sh',
     '-c',
@@ -129,7 +147,7 @@ const otherWays = {
 for (const [name, command] of Object.entries(otherWays)) {
   test(
     `a program under ${name} cannot start the shell`,
-    name === 'spawn' ? {} : longOnly,
+    name === 'spawn' || name === 'cargo and go' ? {} : longOnly,
     async () => {
       const node = { program: tool, args: ['true'], mounts: { '/': { directory: '/' } } };
       const cwd = project({

@@ -50,7 +50,7 @@ const prefixNote =
 
 const runningNote =
   'On Linux with Node.js 24 or newer, the build can run the programs that it links, with access to ' +
-  "this machine's files. BACKTAB_RUN_PROGRAMS=0 makes it a cross build instead.";
+  "this machine's files and commands. BACKTAB_RUN_PROGRAMS=0 makes it a cross build instead.";
 
 /** The help of each build wrapper, and the arguments that show the help of the tool itself. */
 const wrappers: Record<string, Omit<HelpPage, 'manual'> & { usage: string; help: string }> = {

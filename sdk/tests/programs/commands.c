@@ -1,4 +1,5 @@
 // A tool of a build that runs commands. With one argument, it runs that and prints the status.
+// With two, it gives commands streams that fail, and exits before its last commands.
 // Without, it prints what it would print natively; its standard input must be three lines.
 #include <fcntl.h>
 #include <signal.h>
@@ -6,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -27,6 +29,25 @@ static void Show(const char *what, int status) {
 static void ShowLine(FILE *file) {
   char line[100];
   fputs(fgets(line, sizeof line, file) ? line : "end\n", stdout);
+}
+
+static pid_t Spawn(char *command, int output, short flags) {
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_adddup2(&actions, output, 1);
+  posix_spawnattr_t attributes;
+  posix_spawnattr_init(&attributes);
+  posix_spawnattr_setflags(&attributes, flags);
+  char *arguments[] = {"sh", "-c", command, NULL};
+  pid_t child;
+  if (posix_spawnp(&child, "sh", &actions, &attributes, arguments, environ) != 0) abort();
+  return child;
+}
+
+static void Wait(const char *what, pid_t child) {
+  int status;
+  waitpid(child, &status, 0);
+  Show(what, status);
 }
 
 static void Statuses(void) {
@@ -122,22 +143,66 @@ static void Redirections(void) {
 static void Signals(int number) {
   int ends[2];
   if (pipe(ends) != 0) abort();
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, ends[1], 1);
-  char *arguments[] = {"sh", "-c", "trap 'exit 9' TERM; echo; while :; do sleep 0.01; done", NULL};
-  pid_t child;
+  const pid_t child = Spawn("trap 'exit 9' TERM; echo; while :; do sleep 0.01; done", ends[1], 0);
   char byte;
-  if (posix_spawnp(&child, "sh", &actions, NULL, arguments, environ) != 0) abort();
   if (read(ends[0], &byte, 1) != 1) abort();
   kill(child, number);
-  int status;
-  waitpid(child, &status, 0);
-  Show("killed", status);
+  Wait("killed", child);
+}
+
+// Each job holds the command's output until the command has been waited for.
+#define JOB "(until [ -e waited ] || [ ! -e tool ]; do sleep 0.01; done) 2>&- &"
+
+static void Descendants(void) {
+  Wait("null", Spawn(JOB, open("/dev/null", O_WRONLY), 0));
+  Wait("append", Spawn("echo a; " JOB " test -s added",
+                       open("added", O_WRONLY | O_CREAT | O_APPEND, 0600), 0));
+  int ends[2];
+  if (pipe2(ends, O_CLOEXEC) != 0) abort();
+  Wait("killed", Spawn(JOB "printf %60000s; kill $$", ends[1], 0));
+  static char bytes[1 << 16];
+  printf("kept %d\n", (int)read(ends[0], bytes, sizeof bytes));
+  const pid_t leader =
+      Spawn("trap : TERM; sh -c 'echo; exec sleep 600'; exit $?", ends[1], POSIX_SPAWN_SETPGROUP);
+  if (read(ends[0], bytes, 1) != 1) abort();
+  kill(-leader, SIGTERM);
+  Wait("group", leader);
+  fclose(fopen("waited", "w"));
+}
+
+static void UnreadInput(void) {
+  int ends[2], sockets[2];
+  if (pipe(ends) != 0 || socketpair(AF_UNIX, SOCK_STREAM, 0, sockets) != 0) abort();
+  const int file = fileno(tmpfile());
+  const int pairs[][2] = {{ends[0], ends[1]}, {sockets[0], sockets[1]}, {file, file}};
+  for (int i = 0; i < 3; ++i) {
+    dprintf(pairs[i][1], "%5000s\nrest\n", "first");
+    lseek(file, 0, SEEK_SET);
+    dup2(pairs[i][0], 0);
+    system("true");
+    system("read line; echo command read $line");
+    char rest[16];
+    printf("left %d\n", (int)read(0, rest, sizeof rest));
+  }
+}
+
+static void Inheritance(void) {
+  signal(SIGHUP, SIG_IGN);
+  umask(0);
+  Show("ignored", system("umask; kill -HUP $$"));
 }
 
 int main(int count, char **arguments) {
   setvbuf(stdout, NULL, _IOLBF, 0);
+  if (count > 2) {
+    Wait("full", Spawn("echo lost", open("/dev/full", O_WRONLY), 0));
+    dup2(open(".", O_RDONLY), 0);
+    Show("directory", system("cat"));
+    dup2(open("/dev/null", O_RDONLY), 0);
+    Spawn("exec sleep 600", 1, 0);
+    fputs("b\na\n", popen("sleep 0.2; sort; exit 3", "w"));
+    return 0;
+  }
   if (count > 1) {
     Show("command", system(arguments[1]));
     return 0;
@@ -148,7 +213,10 @@ int main(int count, char **arguments) {
   Pipes();
   Signals(SIGTERM);
   Signals(SIGKILL);
+  Descendants();
+  Inheritance();
   Redirections();
+  UnreadInput();
   execlp("sh", "name", "-c", "echo $0; exit 4", NULL);
   return 1;
 }

@@ -35,6 +35,8 @@ export interface RelayedProcess {
   readonly cwd: string;
   /** Whether standard error is the same file as standard output, so that their order matters. */
   readonly isMerged: boolean;
+  /** Whether the node may execute this machine's programs. */
+  readonly mayRunNative: boolean;
   /** Which standard streams are closed. */
   readonly closed: NodeDescription['terminal'];
 }

@@ -307,12 +307,12 @@ export class WorkerNode {
       outputs: node.outputs,
       http: node,
       direct: this.#shell.directConnector?.(host, node.connect ?? [], signal),
-      runNative:
-        relayed &&
-        ((process, ended) => {
-          const port = serveNativeProcess(process, ended);
-          this.#post({ type: 'native-process', port }, [port]);
-        }),
+      runNative: relayed?.mayRunNative
+        ? (process, ended) => {
+            const port = serveNativeProcess(process, ended);
+            this.#post({ type: 'native-process', port }, [port]);
+          }
+        : undefined,
       onstarted: (name, ip) => {
         answerProcessQuestions(host, network, name, () => this.#outside.listProcesses(), signal);
         this.#post({ type: 'started', name, ip });
