@@ -8,15 +8,14 @@ import { textOf } from '../toolchain/steps.ts';
 /** These choose how C does `setjmp` and exceptions. target.json has what Rust needs of them. */
 const FOR_C = /^-wasm-(enable-sjlj|use-legacy-eh)\b/;
 
-/** Replaces the driver's edits of vectorized loops, since nothing can edit rustc's IR. */
-const SCALAR_LOOPS = '-vectorize-loops=false';
+/** These replace the driver's edits of vectorized code, since nothing can edit rustc's IR. */
+const NO_VECTORIZERS = ['-Cllvm-args=-vectorize-loops=false', '-Cno-vectorize-slp'];
 
-/** The options that sdk/setup/target.flags gives to LLVM, as rustc takes them. */
+/** The options that sdk/setup/target.flags gives to LLVM, as rustc takes them, and Rust's own. */
 export function llvmGuards(toolchain: string): string[] {
   const options = configured(toolchain, 'flags').match(/(?<=-mllvm )\S+/g) ?? [];
-  return [...options.filter((option) => !FOR_C.test(option)), SCALAR_LOOPS].map(
-    (option) => `-Cllvm-args=${option}`,
-  );
+  const shared = options.filter((option) => !FOR_C.test(option));
+  return [...shared.map((option) => `-Cllvm-args=${option}`), ...NO_VECTORIZERS];
 }
 
 /**

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { crossDirectory, quote, runnerCommand } from '../cross.ts';
 import { digest, digestOfPath } from '../digest.ts';
 import { linkerKey } from '../ports/keys.ts';
+import { identityFile } from '../toolchain/identity.ts';
 import { checkOnce, type Compiler } from '../toolchain/miscompilations.ts';
 import { textOf } from '../toolchain/steps.ts';
 import { isTestedRust } from '../toolchain/tested-versions.ts';
@@ -75,7 +76,7 @@ async function writeScripts(compilers: Compilers, cross: string): Promise<string
   const key = digest(
     ...Object.values(scripts),
     digestOfPath(join(root, 'sdk/rust')),
-    ...['sdk', 'sysroot', 'compiler'].map((name) => textOf(join(toolchain, 'stamps', name))),
+    textOf(join(toolchain, identityFile)),
   );
   const directory = join(cross, `rust-${key}`);
   if (fs.existsSync(directory)) return directory;

@@ -1,7 +1,7 @@
-// A loop that repeats a key must not read past it. LLVM 22's vectorizer does so if the counter is
-// narrower than the limit, unless it has the options of sdk/setup/target.flags.
+// A loop that repeats a key must not read past it. LLVM 22's vectorizer does that if the counter is
+// narrower than the limit, so rustc runs without the loop vectorizer.
 // Options: -Copt-level=3 -Ctarget-feature=+simd128
-// Options: -Copt-level=3 -Ctarget-cpu=bleeding-edge -Clto=thin
+// Options: -Copt-level=3 -Ctarget-feature=+simd128 -Clto=thin
 
 use std::hint::black_box;
 use std::process::ExitCode;

@@ -9,16 +9,19 @@ import { configured } from '../../builder/ports/keys.ts';
 interface Disguise {
   /** A command of sed for the compiler's answer to `--version`. */
   readonly version?: string;
-  /** Turns the options off that limit LLVM's assumptions about loops. */
+  /** Undoes the options that keep LLVM from vectorizing loops on wrong assumptions. */
   readonly dropsGuards?: boolean;
 }
 
 /** Writes a script that runs `real`. @returns its path */
 export function wrapCompiler(path: string, real: string, disguise: Disguise): string {
   const { version = '', dropsGuards = false } = disguise;
+  const undo = `set -- "\${@//scev-check-threshold=0/scev-check-threshold=16}"
+set -- "\${@//vectorize-loops=false/vectorize-loops=true}"`;
   const script = `#!/usr/bin/env bash
 [[ $1 != --version ]] || { ${quote(real)} "$@" | sed ${quote(version)}; exit; }
-exec ${quote(real)} "\${@${dropsGuards ? '//scev-check-threshold=0/scev-check-threshold=16' : ''}}"
+${dropsGuards ? undo : ''}
+exec ${quote(real)} "$@"
 `;
   writeFileSync(path, script, { mode: 0o755 });
   return path;
