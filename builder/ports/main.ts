@@ -64,7 +64,10 @@ function list(args: readonly string[]): void {
   console.log(formatPorts(entries(), prefix.installed, readSdkPorts() !== undefined));
 }
 
-/** Installs a prebuilt port after its dependencies. Returns false if it is installed and up to date. */
+/** Installed ports that another release has compiled, and that `add` leaves to the user. */
+const outdated = new Set<string>();
+
+/** Installs a prebuilt port after its dependencies. Returns false if the installed one stays. */
 function addPrebuilt(name: string): boolean {
   const sdk = readSdkPorts();
   const entry = sdk?.entries.find((each) => each.name === name);
@@ -72,9 +75,14 @@ function addPrebuilt(name: string): boolean {
   if (sdk === undefined || entry === undefined || directory === undefined) return false;
   entry.depends.forEach(addPrebuilt);
   const origin = prefix.originOf(name);
-  // A port that the user has built, with other flags or another recipe, stays.
-  const stays = origin?.key !== undefined || origin?.sdk === sdk.digest;
-  if (stays && prefix.installed.includes(name)) return false;
+  if (prefix.installed.includes(name)) {
+    if (origin?.sdk === sdk.digest) return false;
+    // The user has built it, or may have, with other flags or another recipe.
+    if (origin === undefined || origin.key !== undefined) {
+      outdated.add(name);
+      return false;
+    }
+  }
   // Paths in the files of pkg-config are split at spaces.
   const written = thisPlatform().withSlashes(prefix.directory).replaceAll(' ', '\\ ');
   const { about, depends } = entry;
@@ -87,12 +95,15 @@ const isOurs = ({ folder }: Recipe): boolean => dirname(folder) === cache.recipe
 const isPrebuilt = (recipe: Recipe): boolean =>
   isOurs(recipe) && prebuilt(recipe.name) !== undefined;
 
-/** Whether a port is installed and up to date. */
+/** Whether a port is installed, and stays. */
 async function isCurrent(recipe: Recipe, isNamed: boolean): Promise<boolean> {
   if (!prefix.installed.includes(recipe.name)) return false;
-  const key = prefix.originOf(recipe.name)?.key;
-  // What came from the SDK package or an earlier release stays until the user removes it.
-  return key === undefined ? isOurs(recipe) || !isNamed : key === (await cache.key(recipe));
+  const origin = prefix.originOf(recipe.name);
+  if (origin?.key !== undefined) return origin.key === (await cache.key(recipe));
+  // The user's own recipe replaces a port that is prebuilt, or that an early 0.1.0 has installed.
+  if (isNamed && !isOurs(recipe)) return false;
+  if (origin === undefined) outdated.add(recipe.name);
+  return origin === undefined || origin.sdk === readSdkPorts()?.digest;
 }
 
 /** Builds concurrently what {@link addBuilt} installs: libraries, and the programs of ports without one. */
@@ -107,7 +118,7 @@ async function buildOutdated(named: readonly Recipe[]): Promise<void> {
   await cache.build({ programs: cache.recipes.withCompanions(programs) });
 }
 
-/** Installs one port. Resolves to false if it is installed and up to date. */
+/** Installs one port. Resolves to false if the installed one stays. */
 async function addBuilt(recipe: Recipe, isNamed: boolean): Promise<boolean> {
   const { name, about, depends } = entryOf(recipe);
   if (isPrebuilt(recipe)) return addPrebuilt(name);
@@ -123,7 +134,8 @@ async function addBuilt(recipe: Recipe, isNamed: boolean): Promise<boolean> {
       `the port ${name} installs nothing; its function build has to put files into $stage`,
     );
   }
-  prefix.install(name, { about, depends, key }, parts, plainPath(root, prefix.directory));
+  const origin = { about, depends, key, sdk: readSdkPorts()?.digest };
+  prefix.install(name, origin, parts, plainPath(root, prefix.directory));
   if (parts.length > 1)
     console.error(`backtab: its programs are in ${join(prefix.directory, 'libexec', name)}`);
   return true;
@@ -149,7 +161,13 @@ async function add(words: readonly string[]): Promise<void> {
         if (await addBuilt(each, each === recipe)) added.add(each);
       }
       const isNew = recipe === undefined ? addPrebuilt(word) : added.has(recipe);
-      if (!isNew) console.error(`backtab: ${basename(word)} is already installed`);
+      if (!isNew && !outdated.has(basename(word)))
+        console.error(`backtab: ${basename(word)} is already installed`);
+    }
+    for (const name of outdated) {
+      console.error(
+        `backtab: warning: the installed ${name} was built by another release, which may have miscompiled it; run "backtab port remove ${name}", and add it again`,
+      );
     }
   });
 }

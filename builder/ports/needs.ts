@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { ToolError } from '../errors.ts';
 import { filesBelow } from './files.ts';
 import { configured } from './keys.ts';
 
@@ -18,8 +19,10 @@ function readSymbols(toolchain: string, archive: string): Symbols {
   const args = ['--portability', '--extern-only', archive];
   const options = { encoding: 'latin1', maxBuffer: Infinity } as const;
   // The status does not count: a file with the name of an archive may be something else.
-  const { stdout, error } = spawnSync(configured(toolchain, 'names'), args, options);
+  const { stdout, error, signal } = spawnSync(configured(toolchain, 'names'), args, options);
   if (error !== undefined) throw error;
+  if (signal !== null)
+    throw new ToolError(`llvm-nm was killed by ${signal} while reading ${archive}; try again`);
   const [defined, referenced] = [new Set<string>(), new Set<string>()];
   for (const [, name = '', type = ''] of stdout.matchAll(/^(\S+) (\w) /gm)) {
     if (type === 'U') referenced.add(name);

@@ -19,8 +19,8 @@ export interface Origin {
   readonly depends: readonly string[];
   /** The key in the cache. A prebuilt port has none. */
   readonly key?: string;
-  /** The digest of the SDK package that a prebuilt port came from. */
-  readonly sdk?: string;
+  /** The digest of the SDK package that the port came from, or was built with. */
+  readonly sdk?: string | undefined;
 }
 
 /** A directory of libraries. A port is installed if `share/backtab/ports/NAME` lists its files. */

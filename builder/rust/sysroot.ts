@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { digest, digestOfPath } from '../digest.ts';
 import { ToolError } from '../errors.ts';
 import { openStore } from '../store.ts';
-import { causeIn } from '../toolchain/diagnostics.ts';
+import { causeIn } from '../toolchain/steps.ts';
 import { adaptationKey, adaptBacktrace, adaptedCrate, copySource } from './adapted-crates.ts';
 import { CompileError, compileRust, linuxAbi, TARGET, useTestedRust } from './compiler.ts';
 import type { Compilers, Rust } from './compiler.ts';
@@ -102,7 +102,7 @@ async function build(
       ...(features?.split(' ') ?? []).map((each) => `--cfg=feature="${each}"`),
     ]).catch((error: unknown) => {
       if (!(error instanceof CompileError)) throw error;
-      throw unsupported(rust, causeIn(error.message) ?? name);
+      throw unsupported(rust, causeIn(error.message) || name);
     });
   }
 }

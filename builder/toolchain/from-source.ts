@@ -85,14 +85,25 @@ export function toolchainFromSource(linkSteps: string, options: SourceOptions = 
   async function check(steps: Steps, llvm: Llvm, sysrootKey: string): Promise<void> {
     const key = sysrootKey + textOf(steps.path('stamps/driver'));
     const subject = { llvm, toolchain: steps.path(), key };
+    // Without the link `llvm`, the next set-up does not prefer the refused compiler.
+    const discard = (): void =>
+      steps.remove('driver.conf', 'llvm', ...driverNames.slice(1).map((name) => `bin/${name}`));
+    let toolError: unknown;
+    steps.interruption.addEventListener('abort', discard);
     try {
       await checkLlvm(options.toolRoot ?? steps.root, subject, async () => {
-        await options.buildTool?.(steps);
+        await options.buildTool?.(steps).catch((error: unknown) => {
+          toolError = error;
+          throw error;
+        });
       });
     } catch (error) {
-      // Without the link `llvm`, the next set-up does not prefer the refused compiler.
-      steps.remove('driver.conf', 'llvm', ...driverNames.slice(1).map((name) => `bin/${name}`));
+      steps.interruption.throwIfAborted();
+      // A tool that does not build says nothing about the compiler.
+      if (error !== toolError) discard();
       throw error;
+    } finally {
+      steps.interruption.removeEventListener('abort', discard);
     }
   }
   let found: Llvm | undefined;
@@ -128,7 +139,7 @@ export function toolchainFromSource(linkSteps: string, options: SourceOptions = 
         steps.remove('stamps/sdk');
         fs.writeFileSync(steps.path('driver.conf'), text);
       }
-      markNativeDriver(steps.path(), libraryKey(steps.root, steps.path()));
+      markNativeDriver(steps.path(), libraryKey(options.toolRoot ?? steps.root, steps.path()));
       await check(steps, llvm, key);
     },
   };

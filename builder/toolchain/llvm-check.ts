@@ -7,6 +7,9 @@ import { checkOnce, type Compiler } from './miscompilations.ts';
 import { textOf } from './steps.ts';
 import { isTestedLlvm, testedLlvm } from './tested-versions.ts';
 
+/** The remedy for an LLVM that does not work. */
+export const useTestedLlvm = `name a tested LLVM (${testedLlvm.join(' or ')}) in BACKTAB_LLVM`;
+
 /** An LLVM behind the driver of a toolchain. */
 export interface LlvmToolchain {
   readonly llvm: Llvm;
@@ -24,7 +27,7 @@ export function clangOf({ llvm, toolchain, node }: Omit<LlvmToolchain, 'key'>): 
   const linker = llvm.linkerVersion === llvm.version ? '' : ` with wasm-ld ${llvm.linkerVersion}`;
   return {
     title: `clang ${llvm.version}${linker}`,
-    remedy: `name a tested LLVM (${testedLlvm.join(' or ')}) in BACKTAB_LLVM`,
+    remedy: useTestedLlvm,
     commands: { '.c': driver('backtab-cc'), '.cc': driver('backtab-c++') },
   };
 }

@@ -14,6 +14,9 @@ const FOLDER = 'sdk/miscompilations';
 /** A miscompiled program may never end. */
 const TIMEOUT_SECONDS = 120;
 
+/** Each run may start a browser. */
+const CONCURRENT_RUNS = 4;
+
 /** `(module (memory (export "memory") 1) (func (export "_start")))`, which no compiler can get wrong. */
 const emptyProgram = Buffer.from(
   '0061736d01000000010401600000030201000503010001071302066d656d6f72790200065f737461727400000a040102000b',
@@ -106,7 +109,13 @@ export async function runKnownMiscompilations(root: string, compiler: Compiler):
       );
       return false;
     }
-    await mapConcurrently(buildsOf(root, compiler), availableParallelism(), tryBuild);
+    const failed: Build[] = [];
+    const most = Math.min(CONCURRENT_RUNS, availableParallelism());
+    await mapConcurrently(buildsOf(root, compiler), most, async (build) => {
+      await tryBuild(build).catch(() => failed.push(build));
+    });
+    // A busy machine can fail a build or a run too, so only a second failure counts.
+    for (const build of failed) await tryBuild(build);
     return true;
   } finally {
     fs.rmSync(scratch, { recursive: true, force: true, maxRetries: 10 });

@@ -11,11 +11,11 @@ import { ToolError } from '../errors.ts';
 import { thisPlatform, type Platform } from '../platform.ts';
 import { configuration, driverNames, linkTools } from './configuration.ts';
 import { identityFile } from './identity.ts';
-import { checkLlvm } from './llvm-check.ts';
+import { checkLlvm, useTestedLlvm } from './llvm-check.ts';
 import type { Llvm } from './llvm.ts';
 import { withLock } from './lock.ts';
 import { expectsSdk, findSdk, sdkIsMissing } from './sdk-package.ts';
-import { textOf } from './steps.ts';
+import { causeIn, textOf } from './steps.ts';
 import { versionOf } from './sysroot.ts';
 import { chooseLlvm, installWasmLlvm, wasmLlvmDirectory } from './wasm-llvm.ts';
 
@@ -81,10 +81,8 @@ function tryCompiler(llvm: Llvm, toolchain: string): void {
   const { status, stderr } = spawnSync(process.execPath, args, { input, encoding: 'utf8' });
   rmSync(program, { force: true });
   if (status === 0) return;
-  const cause = /^.*error.*$/im.exec(stderr)?.[0] ?? stderr.trim();
-  throw new ToolError(
-    `${llvm.tools.clang} cannot build a program (${cause}); name another LLVM in BACKTAB_LLVM`,
-  );
+  const cause = causeIn(stderr);
+  throw new ToolError(`${llvm.tools.clang} cannot build a program (${cause}); ${useTestedLlvm}`);
 }
 
 /** @throws ToolError if set-up would replace files that no earlier set-up has made */

@@ -22,10 +22,12 @@ export function timeOf(path: string): number {
 }
 
 /** The line of a failed command's output that says why it failed. */
-function causeIn(output: string): string {
+export function causeIn(output: string): string {
   const lines = output.trim().split('\n');
   const noise = /^npm error (code|errno|syscall|path|command) /;
-  const line = lines.find((each) => /^E: |[Ee]rror/.test(each) && !noise.test(each));
+  // LLVM does not call an unknown option an error.
+  const failure = /^E: |[Ee]rror|Unknown command line argument/;
+  const line = lines.find((each) => failure.test(each) && !noise.test(each));
   return (line ?? lines.at(-1) ?? '').replace(/^(E:|backtab:|npm error) /, '');
 }
 
@@ -36,7 +38,10 @@ export class Steps {
   readonly #toolchain: string;
   readonly #started = new Map<unknown, Promise<unknown>>();
   readonly #abort = new AbortController();
-  readonly #interrupt = (): void => this.#abort.abort();
+  readonly #interrupt = (): void =>
+    this.#abort.abort(new ToolError('set-up was interrupted; run the command again'));
+  /** Aborted by SIGINT and SIGTERM. */
+  readonly interruption = this.#abort.signal;
   #work: string | undefined;
 
   constructor(root: string, toolchain: string) {
@@ -95,7 +100,8 @@ export class Steps {
     const child = spawn(program, args, { stdio: ['ignore', output, output], signal, ...options });
     fs.closeSync(output);
     await once(child, 'exit').catch((error: unknown) => {
-      throw signal.aborted ? new ToolError('set-up was interrupted; run the command again') : error;
+      signal.throwIfAborted();
+      throw error;
     });
     if (child.exitCode === 0) return;
     if (options.stdio) throw new ToolError(failure);

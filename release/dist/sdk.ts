@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bundle, forTool } from '../bundling/bundle.ts';
+import { configured } from '../../builder/ports/keys.ts';
 import type { Recipe } from '../../builder/ports/recipe.ts';
 import { sdkName } from '../../builder/toolchain/sdk-package.ts';
 import { runVisibly } from './commands.ts';
@@ -10,12 +11,6 @@ import { versionFields } from './manifest.ts';
 import { stagePorts } from './ports.ts';
 import { digest } from '../../builder/digest.ts';
 import { openStore } from '../../builder/store.ts';
-
-/** A value of the toolchain's driver.conf. */
-function configured(key: string): string {
-  const text = readFileSync(join(toolchain, 'driver.conf'), 'utf8');
-  return new RegExp(`^${key}=(.*)$`, 'm').exec(text)?.[1] ?? '';
-}
 
 /**
  * Netfilter has pairs of headers such as xt_MARK.h and xt_mark.h. On macOS and Windows one would
@@ -32,7 +27,7 @@ function stageLibraries(sdk: string): void {
       copyFile(join(toolchain, part, file), join(sdk, part, file));
     }
   }
-  copyFile(configured('builtins'), join(sdk, 'builtins/libclang_rt.builtins.a'));
+  copyFile(configured(toolchain, 'builtins'), join(sdk, 'builtins/libclang_rt.builtins.a'));
   copyFile(join(toolchain, 'versions'), join(sdk, 'versions'));
 }
 
@@ -55,7 +50,7 @@ async function buildDriver(): Promise<string> {
 
 async function stageDriver(sdk: string): Promise<void> {
   copyFile(await buildDriver(), join(sdk, 'driver/driver.wasm'));
-  writeFileSync(join(sdk, 'driver/flags'), `${configured('flags')}\n`);
+  writeFileSync(join(sdk, 'driver/flags'), `${configured(toolchain, 'flags')}\n`);
   await bundle({
     entryPoints: ['builder/toolchain/driver.ts'],
     outfile: join(sdk, 'driver/driver.mjs'),
@@ -65,7 +60,7 @@ async function stageDriver(sdk: string): Promise<void> {
 
 /** The notice of Debian's package with the builtins: downloaded by set-up, or installed. */
 function builtinsNotice(): string {
-  const builtins = configured('builtins');
+  const builtins = configured(toolchain, 'builtins');
   const version = /\/llvm-(\d+)\//.exec(builtins)?.[1] ?? '';
   const found = [
     join(dirname(builtins), 'copyright'),

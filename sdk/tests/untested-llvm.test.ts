@@ -1,5 +1,7 @@
 /** The programs of sdk/miscompilations, and the check that set-up makes with them. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -88,6 +90,19 @@ test('a pass is remembered until the compiler changes, and a failure is not', as
   await assert.rejects(check(), { message });
 });
 
+test('a run that fails only once does not refuse the compiler', longOnly, async (t) => {
+  const { check } = untested(
+    t,
+    `const fs = require('node:fs'), mark = __dirname + '/failed';
+    if (process.argv.at(-1).endsWith('program.wasm') && !fs.existsSync(mark)) {
+      fs.writeFileSync(mark, '');
+      process.exit(125);
+    }`,
+  );
+  await check();
+  assert.equal(await check(), '');
+});
+
 test('without a runtime, each set-up warns', longOnly, async (t) => {
   // This Node.js could run programs, so the tool is told what an older one would choose.
   const { check } = untested(
@@ -105,6 +120,13 @@ test('a set-up from source leaves no compiler that has failed', longOnly, async 
   const env = { BACKTAB_LLVM: join(top, 'llvm'), BACKTAB_TOOLCHAIN: join(top, 'toolchain') };
   const [setup, backtab] = [join(root, 'sdk/setup.sh'), join(root, 'backtab')];
   makeUntestedLlvm(env.BACKTAB_LLVM, {});
+  const interrupted = spawn(setup, [], { env: { ...process.env, ...env } });
+  interrupted.stderr.on('data', (text) => {
+    if (String(text).includes('checking the untested')) interrupted.kill();
+  });
+  assert.deepEqual(await once(interrupted, 'close'), [130, null]);
+  assert.match((await run(backtab, ['cc', '--version'], { env })).stderr, /is not set up/);
+
   assert.match((await runOk(setup, [], { env })).stderr, /untested clang .* with wasm-ld 99\.1\.0/);
   assert.equal((await runOk(setup, [], { env })).stderr, '');
 
