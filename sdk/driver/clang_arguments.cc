@@ -189,8 +189,9 @@ std::vector<std::string> ClangArguments(Mode mode, const Configuration& configur
          {"-fuse-ld=lld", "-nostartfiles", "-nodefaultlibs", "-noprofilelib", "--no-wasm-opt"});
   // With -flto it is the linker that generates code, and clang passes it none of LLVM's options.
   list.emplace_back("-Wl,-mllvm,-exception-model=wasm");
+  // With one dash, an option such as -loop-… would look like a library.
   for (const std::string& option : LlvmOptions(configuration))
-    list.push_back("-Wl,-mllvm," + option);
+    list.push_back("-Wl,-mllvm,-" + option);
   if (command.action == Action::kPartialLink) {
     AppendArguments(configuration, command, list);
     Append(list, {"-o", command.output});

@@ -39,7 +39,7 @@ std::string WithRepairedLowering(std::string_view module) {
   return WithSafeVectorOperations(WithSafeHandlerPhis(WithoutLoopsEnteredByHandlers(module)));
 }
 
-std::string WithRepairedFrontEnd(std::string module, const CompileJob& job) {
+std::string WithRepairedFrontEnd(const std::string& module, const CompileJob& job) {
   const ModuleCalls calls = FindCalls(module);
   std::string edited = calls.unprototyped.empty() ? module : WithThunks(module, calls);
   if (Mentions(edited, " = common ")) edited = WithoutCommonSymbols(edited);

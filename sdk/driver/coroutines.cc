@@ -28,7 +28,7 @@ std::string WithoutAddedTailCalls(std::string_view module) {
     const std::string_view line = TakeTextLine(module);
     const std::string_view call = InstructionOf(line);
     if (call.starts_with("tail call ") && !call.starts_with("tail call fastcc void %")) {
-      result.append(line.data(), call.data()).append(call.substr(kTail.size()));
+      result.append(BeforePart(line, call)).append(call.substr(kTail.size()));
     } else {
       result += line;
     }

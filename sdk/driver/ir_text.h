@@ -44,6 +44,11 @@ inline std::string_view InstructionOf(std::string_view line) {
   return line.substr(std::min(value.empty() ? 2 : value.size() + 5, line.size()));
 }
 
+// `part` lies in `line`.
+inline std::string_view BeforePart(std::string_view line, std::string_view part) {
+  return line.substr(0, part.data() - line.data());
+}
+
 // The name of the function in a definition or a call, which its operands follow in parentheses.
 // For other lines, the result is empty and lies at their end.
 inline std::string_view FunctionBeforeOperands(std::string_view line) {

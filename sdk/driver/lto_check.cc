@@ -84,7 +84,7 @@ std::string CheckedLinker::ProblemOfObject(std::string_view object) {
   if (!IsBitcode(section)) return std::string(kUnseen);
   const std::string bitcode(section);
   // Bitcode has the names of its functions as plain text, and an object those of its features.
-  const std::string_view code = object.substr(0, section.data() - object.data());
+  const std::string_view code = BeforePart(object, section);
   const bool may_need_repair = MentionsAny(bitcode, {"llvm.wasm.", "setjmp"}) ||
                                Mentions(CustomSectionOf(object, "target_features"), "tail-call") ||
                                MayHaveWideMask(code) || MayHaveMinimum(code);

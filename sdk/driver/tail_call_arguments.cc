@@ -65,7 +65,7 @@ std::string CallWithArgumentsInPlace(std::string_view call, std::string_view def
     list += "ptr " + place;
   }
   const std::string_view callee = FunctionBeforeOperands(call);
-  const std::string head(call.data(), callee.data());
+  const std::string head(BeforePart(call, callee));
   return reads + writes + "  " + prefix + R"( = call ptr asm "", "=r,0"(ptr )" +
          std::string(callee) + ")\n" + head + prefix + "(" + list +
          std::string(AfterPart(call, arguments.back()));
@@ -100,7 +100,7 @@ std::string WithSafeTailCallArguments(std::string_view module) {
     if ((!is_required && !instruction.starts_with("tail call ")) || !Mentions(line, kByValue)) {
       result += line;
     } else if (!is_required || FunctionBeforeOperands(line).empty()) {
-      result.append(line.data(), instruction.data())
+      result.append(BeforePart(line, instruction))
           .append(instruction.substr(instruction.find("call ")));
     } else {
       const std::string prefix = std::string(kAddedName) + "tail" + std::to_string(calls++);
