@@ -23,7 +23,7 @@ export async function runCopy(
   const directory = mkdtempSync(join(tmpdir(), 'backtab-native-'));
   copyFileSync(program, join(directory, 'test'));
   chmodSync(directory, 0o777);
-  const [command = '', ...args] = [...wrapper, './test'];
+  const [command, ...args] = [...wrapper, './test'];
   const child = spawn(command, args, {
     cwd: directory,
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -45,7 +45,7 @@ function select(all: Test[], patterns: readonly string[]): Test[] {
 
 const all = await findTests();
 const known = new Set(all.flatMap((test) => levels.flatMap((level) => namesOf(test, level))));
-for (const name of exceptions.difference(known)) {
+for (const name of [...exceptions].filter((exception) => !known.has(exception))) {
   complain(`${table} names ${name}, which is not a test.`);
 }
 
