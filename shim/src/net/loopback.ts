@@ -7,7 +7,7 @@ import {
 } from './address.ts';
 
 /** The name server of a node's /etc/resolv.conf. */
-export const NAME_SERVER: SocketAddress = { address: loopbacks.ipv4, port: 53 };
+export const nameServerAddress: SocketAddress = { address: loopbacks.ipv4, port: 53 };
 
 /** Pages and published ports take the last free addresses of a network, and nodes the first. */
 const FIRST_VISITOR = MAX_HOST - 254;

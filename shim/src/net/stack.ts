@@ -19,7 +19,7 @@ import { answerInspections, type StackInfo } from './directory/inspection.ts';
 import type { LockHolder } from '../host/locks.ts';
 import type { Gateway } from './outside/gateway.ts';
 import { Outside, type OutsideOptions } from './outside/outside.ts';
-import { LoopbackServers, NAME_SERVER } from './loopback.ts';
+import { LoopbackServers, nameServerAddress } from './loopback.ts';
 import { Tunnel } from './outside/tunnel.ts';
 import type { Caller } from './tcp/callers.ts';
 import type { Clients } from './tcp/clients.ts';
@@ -155,7 +155,7 @@ export class Stack {
       loopback,
       this.#clusterSite,
       // A client repeats a query over TCP if the program's own server truncates its answer.
-      () => (this.#udp.isBound(NAME_SERVER) ? undefined : nameServer),
+      () => (this.#udp.isBound(nameServerAddress) ? undefined : nameServer),
     );
     this.#udp = new UdpLayer(
       host,

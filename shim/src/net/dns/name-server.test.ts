@@ -4,7 +4,7 @@ import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { test, type TestContext } from 'node:test';
 import { type IpAddress, loopbacks } from '../address.ts';
-import { NAME_SERVER } from '../loopback.ts';
+import { nameServerAddress } from '../loopback.ts';
 import { untilReady } from '../readiness.ts';
 import type { Stack, StackOptions } from '../stack.ts';
 import { memoryNetwork } from '../testing/placements.ts';
@@ -57,7 +57,7 @@ async function next(socket: UdpSocket): Promise<string> {
   return hex(socket.receive()?.payload ?? assert.fail());
 }
 
-async function ask(stack: Stack, query: Uint8Array, to = NAME_SERVER): Promise<string> {
+async function ask(stack: Stack, query: Uint8Array, to = nameServerAddress): Promise<string> {
   const socket = bound(stack);
   socket.connect(to);
   socket.send(query, undefined);
@@ -193,7 +193,7 @@ test('a slow lookup delays no other query, and its failure is SERVFAIL', async (
 
 test('a connection carries queries in any pieces, and the fastest is answered first', async (t) => {
   const stack = await node(t);
-  const client = await connected(stack, NAME_SERVER);
+  const client = await connected(stack, nameServerAddress);
   for (const byte of framed(QUERY)) {
     await sendAll(client, Uint8Array.of(byte));
   }
@@ -202,7 +202,7 @@ test('a connection carries queries in any pieces, and the fastest is answered fi
   client.connection.shutdownSend();
   assert.match(hex(await receiveAll(client)), RegExp(`^002b5678.*${hex(framed(RESPONSE))}$`));
 
-  const impatient = await connected(stack, NAME_SERVER);
+  const impatient = await connected(stack, nameServerAddress);
   await sendAll(impatient, framed(QUERY));
   impatient.connection.reset('ECONNRESET');
   assert.equal(await ask(stack, QUERY), hex(RESPONSE));
@@ -214,17 +214,17 @@ test("a program's own server gets the queries while it has the port", async (t) 
   for (const host of ['0.0.0.0', '127.0.0.1']) {
     assert.equal(await ask(stack, QUERY), hex(RESPONSE));
     const own = bound(stack, host, 53);
-    bound(stack).send(QUERY, NAME_SERVER);
+    bound(stack).send(QUERY, nameServerAddress);
     assert.equal(await next(own), hex(QUERY));
-    await assert.rejects(connected(stack, NAME_SERVER), refused);
+    await assert.rejects(connected(stack, nameServerAddress), refused);
     own.close();
   }
   const listener = await listening(stack, 'ipv4', 53);
-  await sendAll(await connected(stack, NAME_SERVER), QUERY);
+  await sendAll(await connected(stack, nameServerAddress), QUERY);
   assert.equal(hex(await receiveExactly(await accepted(listener), QUERY.length)), hex(QUERY));
   assert.equal(await ask(stack, QUERY), hex(RESPONSE));
   listener.close();
-  await connected(stack, NAME_SERVER);
+  await connected(stack, nameServerAddress);
 });
 
 test('no other address answers', async (t) => {

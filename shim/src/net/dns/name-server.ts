@@ -21,7 +21,7 @@ const MAX_PENDING = 4096;
 const LOCALHOST_POINTER = /^(1\.0\.0\.127\.in-addr|1(\.0){31}\.ip6)\.arpa\.$/i;
 
 /** The root's SOA record. Its numbers are all 0, so no resolver caches a negative answer. */
-const SOA: ResourceRecord = {
+const rootSoa: ResourceRecord = {
   type: Type.SOA,
   data: [...nameBytes('localhost'), ...nameBytes('nobody', 'invalid'), ...new Uint8Array(20)],
 };
@@ -90,18 +90,18 @@ export class NameServer {
         rcode: Rcode.NOERROR,
         records,
         isOutside: all.some(isStandIn),
-        ...(records.length === 0 && { authority: SOA }),
+        ...(records.length === 0 && { authority: rootSoa }),
       };
     } catch (failure) {
       // REFUSED for a name that the policy forbids would make resolvers retry until their timeout.
       const isUnknown =
         failure instanceof NetError && ['ENOTFOUND', 'EINVAL', 'EACCES'].includes(failure.code);
-      return isUnknown ? { rcode: Rcode.NXDOMAIN, authority: SOA } : { rcode: Rcode.SERVFAIL };
+      return isUnknown ? { rcode: Rcode.NXDOMAIN, authority: rootSoa } : { rcode: Rcode.SERVFAIL };
     }
   }
 
   async #recordsOf(labels: readonly string[]): Promise<readonly ResourceRecord[]> {
-    if (labels.length === 0) return [SOA];
+    if (labels.length === 0) return [rootSoa];
     // The final dot keeps a name such as 10.0.0.1 from being read as an address.
     const name = `${labels.join('.')}.`;
     if (!labels.every((label) => /^[\w-]+$/.test(label))) {

@@ -8,7 +8,7 @@ import {
   type SocketAddress,
 } from '../address.ts';
 import { NetError } from '../errors.ts';
-import { NAME_SERVER } from '../loopback.ts';
+import { nameServerAddress } from '../loopback.ts';
 import { allows, matchesName, parseRule, type Rule } from '../policy.ts';
 import { parseHostName } from '../directory/resolve.ts';
 
@@ -86,7 +86,7 @@ export class Destinations {
    * @internal
    */
   hostOf(remote: SocketAddress): string | undefined {
-    if (sameSocketAddress(remote, NAME_SERVER) && !this.#saysNameServer()) return undefined;
+    if (sameSocketAddress(remote, nameServerAddress) && !this.#saysNameServer()) return undefined;
     const { address, port } = remote;
     const isLocalhost = sameAddress(address, loopbacks[address.family]);
     if (isLocalhost && this.saysName(LOCALHOST, port)) return LOCALHOST;
@@ -99,8 +99,10 @@ export class Destinations {
   #saysNameServer(): boolean {
     return [
       ...this.#names.filter(({ pattern }) => pattern === LOCALHOST),
-      ...this.#addresses.filter((rule) => rule.address !== undefined && allows(rule, NAME_SERVER)),
-    ].some(({ first, last }) => first === NAME_SERVER.port && last === first);
+      ...this.#addresses.filter(
+        (rule) => rule.address !== undefined && allows(rule, nameServerAddress),
+      ),
+    ].some(({ first, last }) => first === nameServerAddress.port && last === first);
   }
 
   /** Patterns compare suffixes, so they must not see text such as `other.test\0.example`. */

@@ -22,7 +22,7 @@ import { shortToken } from '../directory/directory.ts';
 import type { NameServer } from '../dns/name-server.ts';
 import { NetError } from '../errors.ts';
 import { type ControlFrame, encodeSyn } from '../frame.ts';
-import { type LoopbackServers, NAME_SERVER } from '../loopback.ts';
+import { type LoopbackServers, nameServerAddress } from '../loopback.ts';
 import type { Outside } from '../outside/outside.ts';
 import type { Access } from '../policy.ts';
 import { type Binding, Ports } from '../ports.ts';
@@ -488,7 +488,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   ): void {
     const listener = this.#ports.findServer(remote, local, isListening);
     const acceptor =
-      listener ?? (sameSocketAddress(remote, NAME_SERVER) ? this.#nameServer() : undefined);
+      listener ?? (sameSocketAddress(remote, nameServerAddress) ? this.#nameServer() : undefined);
     if (acceptor === undefined) throw refused(remote);
     if (listener?.admits === false) return;
     handshake.end();

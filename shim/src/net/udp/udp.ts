@@ -26,7 +26,7 @@ import {
   MAX_WINDOW,
 } from '../frame.ts';
 import { defaultMulticast, isDeliveredTo, type MulticastSettings } from './multicast.ts';
-import { type LoopbackServers, NAME_SERVER } from '../loopback.ts';
+import { type LoopbackServers, nameServerAddress } from '../loopback.ts';
 import type { Outside } from '../outside/outside.ts';
 import type { Access } from '../policy.ts';
 import { type Binding, Ports, type Sharing } from '../ports.ts';
@@ -354,7 +354,7 @@ export class UdpLayer {
     }
     if (this.isHere(destination.address)) {
       this.#deliver({ source, destination, payload: payload.slice() }, () => {
-        if (this.#nameServer && sameSocketAddress(destination, NAME_SERVER)) {
+        if (this.#nameServer && sameSocketAddress(destination, nameServerAddress)) {
           this.#nameServer.onDatagram(payload, deliver);
         } else unreachable();
       });
