@@ -178,7 +178,7 @@ const sources: [name: string, source: string | Buffer, steps: string][] = [
   [
     'setjmp',
     '#include <csetjmp>\nvoid f(jmp_buf b) { if (setjmp(b)) f(b); }\n',
-    'precompile cached cached',
+    'precompile cached',
   ],
 ];
 for (const [name, source, steps] of sources) {
