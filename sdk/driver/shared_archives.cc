@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "../rewrite/passes.h"
 #include "archive_needs.h"
 #include "ir_text.h"
 #include "jobs.h"
@@ -47,6 +48,26 @@ std::vector<std::string> InOneSpelling(const std::vector<std::string>& arguments
 
 std::string WithoutWl(const std::string& word) {
   return word.substr(word.starts_with("-Wl,") ? 4 : 0);
+}
+
+// The options of wasm-ld that a library cannot mean for itself alone.
+bool IsForWholeProgram(std::string_view option) {
+  for (const std::string_view known :
+       {"-zstack-size=", "--initial-memory=", "--initial-heap=", "--max-memory=", "--global-base=",
+        "--no-growable-memory", "--undefined=", "--dlopen=", "--export-dynamic-symbol=",
+        "--export=", "--export-if-defined=", "--export-table", "--growable-table",
+        "--allow-multiple-definition", "--no-gc-sections", "--keep-section="}) {
+    if (known.ends_with('=') ? option.starts_with(known) : option == known) return true;
+  }
+  return false;
+}
+
+// The driver's own options.
+bool IsSwitchOfLink(std::string_view option) {
+  PassSwitches ignored;
+  return ParsePassSwitch(option, ignored) || option == "-fprocesses" ||
+         option == "-fno-processes" || option == "--plain-exit" || option == "--no-component" ||
+         option.starts_with("-mexec-model=");
 }
 
 // Follows a command line, and finds the files that it names.
@@ -109,19 +130,16 @@ struct SharedArchiveParts {
   // CMake mixes a library's own link options, most of which only suit ELF, with those of its
   // private dependencies.
   void AddLinkOption(const std::string& previous, std::string word) {
-    if (previous == "-u" || previous == "--undefined") word = "--undefined=" + word;
-    if (previous == "-wrap" || previous == "--wrap") word = "--wrap=" + word;
+    if (previous == "-u") word = "--undefined=" + word;
     if (previous == "-z") word = "-z" + word;
+    if (previous == "-wrap" || previous == "--wrap" ||
+        (!IsForWholeProgram(previous) && IsForWholeProgram(previous + "=")))
+      word = previous + "=" + word;
     if (word.starts_with("--wrap=") || word.starts_with("-wrap="))
       lines += word.substr(word.find('w')) + "\n";
     if (word.starts_with("-fsanitize=") || word.starts_with("-L")) AddOption(word);
-    for (const char* start :
-         {"-zstack-size=", "--initial-memory=", "--max-memory=", "--undefined=", "--dlopen=",
-          "--export-dynamic-symbol=", "-fconservative-gc", "-fpreempt-loops", "-fprocesses",
-          "-frecursion-frames", "-fsimulation"}) {
-      if (word.starts_with(start))
-        lines += (word[1] == 'f' ? "default=" : "default=-Wl,") + word + "\n";
-    }
+    if (IsForWholeProgram(word)) lines += "default=-Wl," + word + "\n";
+    if (IsSwitchOfLink(word)) lines += "default=" + word + "\n";
   }
 
   std::string Join() {

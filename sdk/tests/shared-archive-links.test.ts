@@ -59,6 +59,19 @@ int main(void) { printf("%td", (__stack_high - __stack_low) >> 20); }`,
   assert.equal(await output('-Wl,-z,stack-size=67108864 liba.a'), 'forced 64');
 });
 
+test("a library passes the driver's own options on to the program", async (t) => {
+  const { project, cc, output } = await compile(t, {
+    'main.c': '#include <stdio.h>\nint twice(void); int main(void) { printf("%d", twice()); }',
+    'one.c': 'int twice(void) { return 1; }',
+    'two.c': 'int twice(void) { return 2; }',
+    'forks.c': '#include <unistd.h>\nint main(void) { return fork(); }',
+  });
+  await cc('--shared-archive liba.a -fno-processes -Wl,--allow-multiple-definition --');
+  assert.equal(await output('one.o two.o liba.a'), '1');
+  const { stderr } = await project.run(drivers.cc, 'forks.o', 'liba.a', '-o', 'forks.wasm');
+  assert.match(stderr, /calls fork\(\), which always fails/);
+});
+
 test("a library may name the toolchain's libraries by their paths", longOnly, async (t) => {
   const { project, cc, output } = await compile(t, { 'main.c': 'int main(void) {}' });
   const path = (await cc('-print-file-name=libc++.a')).stdout.trim();

@@ -12,6 +12,7 @@ if(BACKTAB_SHARED_AS_STATIC)
   set_property(GLOBAL PROPERTY TARGET_SUPPORTS_SHARED_LIBS FALSE)
 else()
   include("${CMAKE_CURRENT_LIST_DIR}/../shared-libraries.cmake")
+  include("${CMAKE_CURRENT_LIST_DIR}/../shared-commands.cmake")
 endif()
 include("${CMAKE_CURRENT_LIST_DIR}/../clang-tools.cmake")
 # CMake would ask this machine's linker whether it has --pop-state, which wasm-ld lacks.

@@ -1,6 +1,6 @@
 /** CMake's SHARED and MODULE libraries. */
 import assert from 'node:assert/strict';
-import { readdirSync, renameSync, rmSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
 import { drivers } from '../../../tests/support/sdk.ts';
 import { announces, heading, Project, setups } from './support.ts';
@@ -105,8 +105,55 @@ __attribute__((constructor)) static void start(void) { printf("%d", ++count); }`
   });
 }
 
+const tangled = {
+  'CMakeLists.txt': `${heading('C')}
+add_library(one SHARED one.c)
+add_library(my::one ALIAS one)
+add_library(two MODULE two.c)
+add_library(three STATIC three.c)
+add_library(plugin MODULE plugin.c)
+target_compile_definitions(two INTERFACE FROM_TWO=1)
+target_link_libraries(one PRIVATE two m)
+target_link_libraries(two PRIVATE "$<$<BOOL:ON>:three;m>")
+target_link_libraries(three PRIVATE my::one)
+add_subdirectory(old)
+add_executable(app main.c)
+target_link_libraries(app PRIVATE one plugin)
+install(TARGETS one ARCHIVE DESTINATION static COMPONENT development LIBRARY DESTINATION shared)
+install(TARGETS two ARCHIVE DESTINATION static)
+install(TARGETS plugin LIBRARY DESTINATION plugins)
+install(CODE "set(words \\"a;b\\")\nfile(WRITE \\"\\\${CMAKE_INSTALL_PREFIX}/\\\${words}\\" \\"\\")")`,
+  // Only with its own policies can this folder link a target to itself.
+  'old/CMakeLists.txt': `if(CMAKE_VERSION VERSION_LESS 3.27)
+  cmake_minimum_required(VERSION 2.8.12)
+  add_library(old STATIC ../plugin.c)
+  target_link_libraries(old old)
+endif()`,
+  'one.c': 'int two(void); int one(void) { return two() + FROM_TWO; } int base(void) { return 30; }',
+  'two.c': 'int three(void); int two(void) { return three() + 1; }',
+  'three.c': 'int base(void); int three(void) { return base() + 1; }',
+  'plugin.c': 'int plugin(void) { return 9; }',
+  'main.c': `#include <stdio.h>
+int one(void), plugin(void);
+int main(void) { printf("%d", one() + plugin()); }`,
+};
+
+for (const setup of setups.filter(({ isWrapped }) => !isWrapped)) {
+  test(`cycles and modules link, and install like static libraries too (${setup.name})`, async (t) => {
+    const project = new Project(t, tangled, setup.isNew);
+    await project.build(setup, '.', ...(setup.isNew ? [] : ['-Wno-dev']));
+    assert.equal(await project.outputOf('build/app'), '42');
+    await project.run('cmake', '--install', 'build', '--prefix', project.path('to'));
+    const installed = globSync('**/*[.;]*', { cwd: project.path('to') }).sort();
+    assert.deepEqual(installed, [
+      ...['a;b', 'lib/libplugin.a', 'plugins/libplugin.a'],
+      ...['shared/libone.a', 'static/libone.a', 'static/libtwo.a'],
+    ]);
+  });
+}
+
 for (const setup of setups.slice(-1)) {
-  test('BACKTAB_SHARED_AS_STATIC allows a cycle, and linking to a MODULE', async (t) => {
+  test('BACKTAB_SHARED_AS_STATIC builds plain static libraries', async (t) => {
     const project = new Project(t, {
       'CMakeLists.txt': `${heading('C')}
 add_library(one SHARED a.c)
@@ -116,5 +163,6 @@ target_link_libraries(two one)`,
       'a.c': '',
     });
     await project.build(setup, '.', '-DBACKTAB_SHARED_AS_STATIC=ON', '-Wno-dev');
+    assert.doesNotMatch(readFileSync(project.path('build/libone.a'), 'latin1'), /backtab\.shared/);
   });
 }

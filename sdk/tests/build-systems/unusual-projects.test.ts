@@ -39,18 +39,4 @@ set_target_properties(one PROPERTIES ARCHIVE_OUTPUT_DIRECTORY_DEBUG out)`;
     for (const name of ['out/libone.a', 'libtwo.a', 'libtwo.so'])
       assert.ok(existsSync(project.path(`build/${name}`)), name);
   });
-
-  test(`links that only static libraries allow name the option (${setup.name})`, async (t) => {
-    const project = new Project(t, { 'a.c': '' }, setup.isNew);
-    for (const two of ['MODULE a.c)', 'STATIC a.c)\ntarget_link_libraries(two my::one)']) {
-      project.write({
-        'CMakeLists.txt': `${heading('C')}
-add_library(one SHARED a.c)
-add_library(my::one ALIAS one)
-add_library(two ${two}
-target_link_libraries(one two)`,
-      });
-      await assert.rejects(project.build(setup, '.'), /-DBACKTAB_SHARED_AS_STATIC=ON/);
-    }
-  });
 }
