@@ -126,7 +126,13 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
   // A language the user named with -x is not that of what follows.
   Append(list, {"-x", "none"});
   const std::string runtime = configuration.runtime + "/";
-  if (command.start_files) Append(list, {runtime + "crt1.o", runtime + "command_type.o"});
+  if (command.start_files && command.reactor) {
+    // libwasi.a has the types of WASI's imports without the export wasi:cli/run.
+    Append(list, {runtime + "reactor/crt1.o", runtime + "reactor.o",
+                  "-Wl,--undefined=__component_type_object_force_link_wasip2"});
+  } else if (command.start_files) {
+    Append(list, {runtime + "crt1.o", runtime + "command_type.o"});
+  }
   if (command.sanitizers.address) {
     Append(list,
            {"-Wl,--whole-archive", runtime + "compiler-rt/libasan.a", "-Wl,--no-whole-archive"});
@@ -151,8 +157,9 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
     list.push_back(std::string("-Wl,--undefined=").append(kAccessPointFunction));
     list.push_back(std::string("-Wl,--undefined=").append(kWriteCheckFunction));
   }
-  // A process starts in crt1.o, and its kernel is a component.
-  if (command.processes != Processes::kNever && command.start_files && command.component) {
+  // A process starts in crt1.o, and its kernel is a component that has no other exports.
+  if (command.processes != Processes::kNever && command.start_files && command.component &&
+      !command.reactor) {
     list.push_back("-Wl," + LinkStepArgument(command.processes));
   }
 }

@@ -199,6 +199,8 @@ class Parser {
     }
     result_.sanitizers = FindSanitizers(result_.arguments);
     if (!result_.sanitizers.refusal.empty()) Refuse(result_.sanitizers.refusal);
+    if (result_.reactor && result_.processes == Processes::kAlways && !no_link_)
+      Refuse("a reactor cannot have processes; leave out -fprocesses or -mexec-model=reactor");
     if (result_.action != Action::kRefuse) {
       if (print_target_) {
         result_.action = Action::kPrintTarget;
@@ -480,6 +482,7 @@ class Parser {
       result_.default_libraries = false;
     }
     if (argument == "-dumpmachine") print_target_ = true;
+    if (argument.starts_with("-mexec-model=")) result_.reactor = argument.ends_with("=reactor");
     if (argument == "-nostdinc" || argument == "-nostdlibinc") result_.standard_headers = false;
     if (argument == "-nostartfiles") result_.start_files = false;
     if (argument == "-nodefaultlibs") result_.default_libraries = false;

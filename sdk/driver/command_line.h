@@ -54,6 +54,8 @@ struct CommandLine {
   bool component = true;
   // False after --plain-exit: the program tells its host only whether it succeeded.
   bool exit_codes = true;
+  // True after -mexec-model=reactor: the program is a library whose exports the host calls.
+  bool reactor = false;
   // False after -nostdlib or -nostartfiles, and -nostdlib or -nodefaultlibs.
   bool start_files = true;
   bool default_libraries = true;

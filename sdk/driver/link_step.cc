@@ -46,6 +46,18 @@ std::vector<std::string> InputFiles(const std::vector<std::string>& arguments,
   return files;
 }
 
+bool AddMainThread(std::vector<std::string>& arguments, std::string_view link_map,
+                   const std::string& runtime) {
+  const auto reactor = std::ranges::find(arguments, runtime + "/reactor.o");
+  if (reactor == arguments.end()) return false;
+  for (const char* line : {" main\n", " __main_argc_argv\n", " __main_void\n"}) {
+    if (link_map.find(line) == std::string_view::npos) continue;
+    arguments.insert(reactor, runtime + "/reactor_main.o");
+    return true;
+  }
+  return false;
+}
+
 std::string FirstLinkerError(std::string_view messages) {
   // The name of a member may come between.
   for (const std::string_view start : {"error: ", "): "}) {

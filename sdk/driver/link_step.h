@@ -26,6 +26,11 @@ std::vector<LinkerInput> LinkerInputs(const std::vector<std::string>& arguments,
 std::vector<std::string> InputFiles(const std::vector<std::string>& arguments,
                                     const std::vector<std::string>& libraries);
 
+// If wasm-ld's `arguments` link a reactor whose `link_map` has a main, adds the object of the
+// directory `runtime` that starts it. Returns whether it did.
+bool AddMainThread(std::vector<std::string>& arguments, std::string_view link_map,
+                   const std::string& runtime);
+
 // The first error in wasm-ld's `messages`, such as "undefined symbol: f".
 std::string FirstLinkerError(std::string_view messages);
 

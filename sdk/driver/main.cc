@@ -444,9 +444,11 @@ class Driver {
       for (const std::string& text : warnings) PrintError(program_ + ": warning: " + text + "\n");
       if (!warnings.empty()) status = RunLinkerUntilComplete(arguments, messages);
     }
+    const std::string map = ReadFile(LinkerOption(arguments, "-Map")).value_or("");
+    if (status == 0 && AddMainThread(arguments, map, configuration_.runtime))
+      status = RunLinkerUntilComplete(arguments, messages);
     if (status == 0 && processes != Processes::kNever &&
-        (processes == Processes::kAlways ||
-         UsesProcesses(ReadFile(LinkerOption(arguments, "-Map")).value_or("")))) {
+        (processes == Processes::kAlways || UsesProcesses(map))) {
       status = RunLinker(WithStubs(arguments, configuration_.runtime), messages);
       if (status == 0 && HasImports(ReadFile(LinkerOption(arguments, "-o")).value_or(""))) {
         status = RunLinker(arguments, messages);

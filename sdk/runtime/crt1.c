@@ -1,4 +1,5 @@
 // The entry points of a program: wasi:cli/run, and the layout by which a shared kernel starts it.
+// With BACKTAB_REACTOR, `_initialize` takes the place of wasi:cli/run; see reactor.c.
 //
 // musl learns of thread_local variables and of the size of threads' stacks from ELF's program
 // headers, so two of them are made up here.
@@ -35,6 +36,7 @@ extern _Thread_local char *backtab_stack_limit;
 long __kernel_start(long, long, long, long, long, long);
 void __wasm_call_ctors(void);
 int __main_void(void);
+void __start_reactor(void);
 
 // In programs with the C++ library: calls std::terminate for an exception that `run` lets escape.
 weak void *backtab_run_terminating(void *(*run)(void *), void *argument);
@@ -47,8 +49,13 @@ hidden long *__initial_stack;
 
 static void *Run(void *unused) {
   (void)unused;
+#ifdef BACKTAB_REACTOR
+  __start_reactor();
+  return NULL;
+#else
   __wasm_call_ctors();
   exit(__main_void());
+#endif
 }
 
 static void Start(void *unused) {
@@ -66,8 +73,11 @@ static void Start(void *unused) {
   __init_libc(arguments + __initial_stack[0] + 1, arguments[0]);
   const size_t eighth = (size_t)(__stack_high - __stack_low) / 8;
   backtab_stack_limit = __stack_low + (eighth < kReserve ? eighth : kReserve);
-  if (backtab_run_terminating) backtab_run_terminating(Run, unused);
-  Run(unused);
+  if (backtab_run_terminating) {
+    backtab_run_terminating(Run, unused);
+  } else {
+    Run(unused);
+  }
 }
 
 static void Begin(void *unused) {
@@ -75,10 +85,14 @@ static void Begin(void *unused) {
   Start(unused);
 }
 
+#ifdef BACKTAB_REACTOR
+__attribute__((export_name("_initialize"))) void _initialize(void) { Start(NULL); }
+#else
 __attribute__((export_name("wasi:cli/run@0.2.0#run"))) int _start(void) {
   Begin(NULL);
   return 1;
 }
+#endif
 
 // The host calls this on a new instance, before anything else.
 __attribute__((export_name("backtab:layout"))) const struct ImageLayout *backtab_layout(void) {

@@ -55,11 +55,12 @@ endef
 $(eval $(call remember,libc,$(libc_sources)))
 $(eval $(call remember,kernel,$(kernel_sources)))
 $(eval $(call remember,headers,$(headers)))
-$(shell mkdir -p libc kernel $(out)/gate $(out)/shared $(out)/simd)
+$(shell mkdir -p libc kernel $(out)/gate $(out)/reactor $(out)/shared $(out)/simd)
 
 runtime: headers.copied $(addprefix $(out)/,libc.a simd/libc.a libkernel.a libmissing.a libwasi.a \
     gate/libkernel.a shared/libkernel.a libprocesses.a libsimulation.a processes_type.o \
-    crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc)
+    crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc \
+    reactor/crt1.o reactor.o reactor_main.o)
 
 # ---- The first build ----
 # compile_together SOURCES OPTIONS: compiles in few processes, in half the time. That yields no lists
@@ -175,6 +176,10 @@ headers.copied: $(headers) headers.list
 # ---- Single objects ----
 $(out)/%.o: sdk/runtime/%.c $(rules)
 	$(clang) $(libc_flags) -c $< -o $@
+
+# The rewriter knows the start of a stack by the file's name.
+$(out)/reactor/crt1.o: sdk/runtime/crt1.c $(rules)
+	$(clang) $(libc_flags) -DBACKTAB_REACTOR -c $< -o $@
 
 # An archive, so that the allocator of a program or of a sanitizer takes precedence.
 checked_heap.o: sdk/runtime/checked_heap.c $(wildcard sdk/libc/malloc/*) sdk/kernel/gate/memory_checks.h $(rules)

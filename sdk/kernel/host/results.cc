@@ -13,6 +13,10 @@
 extern "C" __attribute__((weak)) void* malloc(size_t size);
 extern "C" __attribute__((weak)) void free(void* block);
 
+// In sdk/runtime/reactor.c.
+extern "C" __attribute__((weak)) void* backtab_allocate_argument(void* old, size_t old_size,
+                                                                 size_t alignment, size_t size);
+
 namespace kernel::host {
 namespace {
 
@@ -32,6 +36,8 @@ bool IsForProgram() {
 
 void* AllocateResult(size_t alignment, size_t size) {
   if (IsForProgram()) {
+    if (backtab_allocate_argument != nullptr)
+      return backtab_allocate_argument(nullptr, 0, alignment, size);
     void* const block = malloc(size);
     if (block == nullptr) Panic("out of memory for the result of a WASI call");
     return block;

@@ -14,6 +14,11 @@ fi
 options=(-g) previous=''
 for word in "${words[@]}"; do
   [ "$previous" != -o ] || output=$word
+  # Only WIT gives an export such a name.
+  case $previous,$word in
+    *,-Wl,--export[=,]*[#-]* | -Wl,--export,-Wl,*[#-]*) has_world=yes ;;
+    *,*/libwit_bindgen*.rlib) has_bindings=yes ;;
+  esac
   case $previous,$word in
     *,-nodefaultlibs | *,-lc | *,-lunwind | *,-Wl,--export* | -Wl,--export,* | *,-Wl,--no-demangle | *,-Wl,--no-entry) ;;
     *) options+=("$word") ;;
@@ -29,4 +34,9 @@ dependencies=${output%.wasm}.d
 file=$(mktemp) || exit
 trap 'rm -f "$file"' EXIT
 printf '%s\n' "${options[@]}" "${0%/*}/backtrace.o" "-L$prefix/lib" | sed 's/["\\]/\\&/g; s/.*/"&"/' >"$file"
-"$tool" "@$file"
+"$tool" "@$file" || exit
+if [[ -n ${has_world-} ]] ||
+  { [[ $output == *.so ]] && { [[ -n ${has_bindings-} ]] || grep -qaF component-type "$output"; }; }; then
+  echo "backtab: this crate exports a WIT world, which backtab cargo leaves out;" \
+    "build it with plain cargo for the target wasm32-wasip2, and give the result to spawn" >&2
+fi
