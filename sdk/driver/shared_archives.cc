@@ -66,8 +66,7 @@ bool IsForWholeProgram(std::string_view option) {
 bool IsSwitchOfLink(std::string_view option) {
   PassSwitches ignored;
   return ParsePassSwitch(option, ignored) || option == "-fprocesses" ||
-         option == "-fno-processes" || option == "--plain-exit" || option == "--no-component" ||
-         option.starts_with("-mexec-model=");
+         option == "-fno-processes" || option == "--plain-exit" || option == "--no-component";
 }
 
 // Follows a command line, and finds the files that it names.
@@ -131,10 +130,14 @@ struct SharedArchiveParts {
   // private dependencies.
   void AddLinkOption(const std::string& previous, std::string word) {
     if (previous == "-u") word = "--undefined=" + word;
+    if (word.size() > 2 && word.starts_with("-u") && !word.starts_with("-un"))
+      word = "--undefined=" + word.substr(2);
     if (previous == "-z") word = "-z" + word;
     if (previous == "-wrap" || previous == "--wrap" ||
         (!IsForWholeProgram(previous) && IsForWholeProgram(previous + "=")))
       word = previous + "=" + word;
+    // It may be the library's own option, for a symbol that this target lacks.
+    if (word.starts_with("--export=")) word.insert(word.find('='), "-if-defined");
     if (word.starts_with("--wrap=") || word.starts_with("-wrap="))
       lines += word.substr(word.find('w')) + "\n";
     if (word.starts_with("-fsanitize=") || word.starts_with("-L")) AddOption(word);

@@ -113,7 +113,10 @@ add_library(two MODULE two.c)
 add_library(three STATIC three.c)
 add_library(plugin MODULE plugin.c)
 target_compile_definitions(two INTERFACE FROM_TWO=1)
-target_link_libraries(one PRIVATE two m)
+add_custom_target(header COMMAND \${CMAKE_COMMAND} -E touch generated.h)
+add_dependencies(two header)
+target_link_libraries(one PRIVATE two m -L/opt/two/lib)
+target_link_options(one PRIVATE -Wl,--export=missing)
 target_link_libraries(two PRIVATE "$<$<BOOL:ON>:three;m>")
 target_link_libraries(three PRIVATE my::one)
 add_subdirectory(old)
@@ -129,7 +132,8 @@ install(CODE "set(words \\"a;b\\")\nfile(WRITE \\"\\\${CMAKE_INSTALL_PREFIX}/\\\
   add_library(old STATIC ../plugin.c)
   target_link_libraries(old old)
 endif()`,
-  'one.c': 'int two(void); int one(void) { return two() + FROM_TWO; } int base(void) { return 30; }',
+  'one.c': `#include "build/generated.h"
+int two(void); int one(void) { return two() + FROM_TWO; } int base(void) { return 30; }`,
   'two.c': 'int three(void); int two(void) { return three() + 1; }',
   'three.c': 'int base(void); int three(void) { return base() + 1; }',
   'plugin.c': 'int plugin(void) { return 9; }',
