@@ -40,6 +40,9 @@ export async function partsOf(
   const [refused] = tool.refused?.exec(tool.settings ? settings : text) ?? [];
   if (refused !== undefined)
     throw new FolderError(`has ${path}, whose ${refused} only ${name} can apply; ${RUN_THE_TOOL}`);
+  const [ignored] = tool.ignored?.exec(tool.settings ? settings : text) ?? [];
+  if (ignored !== undefined)
+    folder.warn(`has ${path}, whose ${ignored} init ignores; if it matters, ${RUN_THE_TOOL}`);
   const [doubtful] = tool.doubtful?.[0].exec(text) ?? [];
   if (doubtful !== undefined) folder.warn(`has ${doubtful} in ${path}, ${tool.doubtful?.[1]}`);
   if (tool.strictStart && hasSqlBefore(text, tool.strictStart))

@@ -167,7 +167,7 @@ function warnOfDifferences(
   );
   if (skipped.length > 0) {
     home.warn(
-      `has ${namesOf(skipped)}, which ${tool.name} would not run, so neither does init; add such files with the tool, or move them elsewhere`,
+      `has ${namesOf(skipped)}, which ${tool.name} would not run, so neither does init; to run such a file, give it to init after the folder, or else move it elsewhere`,
     );
   }
 }

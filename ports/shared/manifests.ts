@@ -39,9 +39,10 @@ export async function sqitchPlan(folder: Listing): Promise<{ text: string; prefi
 export async function plannedFiles(folder: Listing): Promise<string[]> {
   const { text, prefix } = await sqitchPlan(folder);
   if (text === '') {
-    throw new FolderError(
-      `has scripts of Sqitch, such as ${folder.scripts[0]}, without their order; name the folder that has sqitch.plan, or ${RUN_THE_TOOL}`,
+    folder.warn(
+      `has scripts of Sqitch, such as ${folder.scripts[0]}, without their order, so all run by name; name the folder that has sqitch.plan, or ${RUN_THE_TOOL}`,
     );
+    return [...folder.scripts];
   }
   if (/^\s*-/m.test(text))
     throw new FolderError(`has a sqitch.plan that reverts a change; ${RUN_THE_TOOL}`);
@@ -70,24 +71,95 @@ export function changelogsOf(folder: Listing): Promise<string[]> {
   return marked(folder, paths, /<databaseChangeLog\b|\bdatabaseChangeLog["']?\s*[:{]/);
 }
 
-/** Comments, and what XML needs around the content. */
-const NO_CONTENT = /<!--[^]*?-->|<\?[^>]*>|<\/[^>]*>|<databaseChangeLog[^>]*>|(^|\s)#.*/g;
+const COMMENT = /<!--[^]*?-->|(?<=^|\s)#.*/g;
 
-/** The path of an `include` or an `includeAll`, in any of the formats. */
+/** What XML needs around the content. */
+const WRAPPING = /<\?[^>]*>|<\/[^>]*>|<databaseChangeLog[^>]*>/g;
+
+/** The path of an `include`, an `includeAll` or an `sqlFile`, in any of the formats. */
 const INCLUDED = /\b(file|path)["']?\s*[:=]\s*(?:"([^"]*)"|'([^']*)'|([^\s,}]+))/g;
 
-/** All other words of a changelog that only includes files. */
-const INCLUDE_WORDS =
-  /\b(databaseChangeLog|include(All)?|relativeToChangelogFile|errorIfMissing\w*|true|false)\b/g;
+/** The parts that change nothing in an empty database, or only decide whether a change runs. */
+const ASIDE = 'rollback|preConditions|comment|property';
+const ASIDE_IN_XML = new RegExp(String.raw`<(${ASIDE})\b(?:[^>]*/>|[^]*?</\1>)`, 'g');
+
+/** The changes that are not in a file of SQL. */
+const CHANGE = String.raw`((add|alter|create|drop|load|merge|modify|rename|set)[A-Z]\w+|insert|update|delete|sql|customChange|executeCommand|rollback)`;
+
+/** Such a change in any of the formats, or what keeps a change from running. */
+const ONLY_FOR_LIQUIBASE = new RegExp(
+  [
+    String.raw`(?<=<|^[ \t-]*)(\w+:)?${CHANGE}(?=[\s/>])`,
+    String.raw`(?<=^[ \t-]*|["{,]\s*)${CHANGE}(?="?\s*[:({])`,
+    String.raw`\bignore(?="?\s*[:=]\s*"?true)`,
+    String.raw`\bcontext\w*(?="?\s*[:=]\s*["']?@)`,
+  ].join('|'),
+  'm',
+);
+
+const CHANGESET_IN_XML = /<changeSet\b[^>]*\bdbms="([^"]*)"[^]*?<\/changeSet>/g;
+
+/** The name of a `property`, which Liquibase puts in place of `${name}`. */
+const PROPERTY = /\bproperty\b[^]*?\bname["']?\s*[:=]\s*["']?([\w.-]+)/g;
+
+/** What may skip or move a change. */
+const CONDITION = /\b(preConditions|context(Filter)?|labels|runOrder)(?=[\s>]|"?\s*[:=])/;
+
+function withoutAsides(changelog: string, text: string): string {
+  if (/\.ya?ml$/i.test(changelog)) return withoutYamlAsides(text);
+  if (!/\.json$/i.test(changelog)) return text.replaceAll(ASIDE_IN_XML, ' ');
+  try {
+    const isAside = (key: string): boolean => ASIDE.split('|').includes(key);
+    return JSON.stringify(JSON.parse(text), (key, value: unknown) =>
+      isAside(key) ? undefined : value,
+    );
+  } catch {
+    return text;
+  }
+}
+
+/** A key's value has the lines that are indented further, and the items of a list at its own depth. */
+function withoutYamlAsides(text: string): string {
+  let depth = Infinity;
+  const isKept = (line: string): boolean => {
+    const indent = /^ *(- )?/.exec(line)?.[0].length ?? 0;
+    if (line.trim() === '' || indent > depth) return false;
+    depth = new RegExp(`^(${ASIDE}):`).test(line.slice(indent)) ? indent : Infinity;
+    return depth === Infinity;
+  };
+  return text.split(/\r?\n/).filter(isKept).join('\n');
+}
+
+/** @param dbms - The value of Liquibase's attribute. */
+function isForServer(dbms: string, server: string): boolean {
+  const names = dbms.toLowerCase().split(/[, ]+/);
+  if (names.includes(`!${server}`)) return false;
+  return (
+    names.every((name) => /^(!|$)/.test(name)) || names.includes(server) || names.includes('all')
+  );
+}
 
 async function includesOf(folder: Listing, changelog: string): Promise<string[]> {
-  const text = (await folder.text(changelog)).replaceAll(NO_CONTENT, ' ');
-  const [other] = /\w+/.exec(text.replaceAll(INCLUDED, '').replaceAll(INCLUDE_WORDS, '')) ?? [];
+  const whole = await folder.text(changelog);
+  const text = withoutAsides(changelog, whole.replaceAll(COMMENT, ' '))
+    .replaceAll(CHANGESET_IN_XML, (set, dbms: string) =>
+      isForServer(dbms, folder.server) ? set : ' ',
+    )
+    .replaceAll(WRAPPING, ' ');
+  const isForOthers = [...text.matchAll(/\bdbms"?\s*[:=]\s*["']?([\w!, ]+)/g)].some(
+    ([, dbms = '']) => !isForServer(dbms, folder.server),
+  );
+  const other = isForOthers ? 'dbms' : ONLY_FOR_LIQUIBASE.exec(text.replaceAll(INCLUDED, ''))?.[0];
   if (other !== undefined) {
     throw new FolderError(
       `has ${changelog}, whose ${other} only Liquibase can apply; ${RUN_THE_TOOL}`,
     );
   }
+  const [condition] = CONDITION.exec(whole.replaceAll(COMMENT, ' ')) ?? [];
+  if (condition !== undefined)
+    folder.warn(
+      `has ${changelog}, whose ${condition} init ignores; if it matters, ${RUN_THE_TOOL}`,
+    );
   const paths = folder.paths.filter((path) => SQL.test(path) || STRUCTURED.test(path)).sort();
   return [...text.matchAll(INCLUDED)].flatMap(([, key, ...forms]) => {
     const named = forms.join('').replace(/^classpath\*?:/, '');
@@ -96,12 +168,30 @@ async function includesOf(folder: Listing, changelog: string): Promise<string[]>
     const ends = names.map((_, index) => names.slice(index).join('/'));
     const found = [resolve(changelog, named), ...ends]
       .map((end) =>
-        paths.filter((path) => (key === 'file' ? path === end : path.startsWith(end && `${end}/`))),
+        paths.filter(
+          (path) => path === end || (key === 'path' && path.startsWith(end && `${end}/`)),
+        ),
       )
       .find((each) => each.length > 0);
     if (found === undefined) throw missing(named, changelog);
     return found.filter((path) => path !== changelog);
   });
+}
+
+async function refuseProperties(
+  folder: Listing,
+  changelog: string,
+  scripts: Iterable<string>,
+): Promise<void> {
+  const text = (await folder.text(changelog)).replaceAll(COMMENT, ' ');
+  for (const [, name] of text.matchAll(PROPERTY)) {
+    for (const path of scripts) {
+      if (SQL.test(path) && (await folder.text(path)).includes(`\${${name}}`))
+        throw new FolderError(
+          `has ${path}, whose property ${name} only Liquibase can apply; ${RUN_THE_TOOL}`,
+        );
+    }
+  }
 }
 
 /** The scripts that Liquibase's root changelog includes, in its order. */
@@ -126,9 +216,14 @@ export async function changelogFiles(folder: Listing): Promise<readonly string[]
     for (const path of paths) if (STRUCTURED.test(path)) changelogs.add(path);
   }
   const included = new Set([...includes.values()].flat());
+  for (const changelog of changelogs) await refuseProperties(folder, changelog, included);
   const [root, second] = [...changelogs].filter((path) => !included.has(path));
-  if (root === undefined || second !== undefined)
-    throw new FolderError(`has no changelog that includes all others; ${RUN_THE_TOOL}`);
+  if (root === undefined || second !== undefined) {
+    folder.warn(
+      `has no changelog that includes all others, so all scripts run by number; if that matters, ${RUN_THE_TOOL}`,
+    );
+    return folder.scripts;
+  }
   const visited = new Set<string>();
   const visit = (path: string): string[] => {
     if (visited.has(path)) return [];

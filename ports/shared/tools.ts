@@ -51,6 +51,8 @@ export interface Tool {
   readonly include?: RegExp;
   /** What only the tool can apply, in a migration or in its `settings`. */
   readonly refused?: RegExp;
+  /** What only the tool applies, although an empty database seldom differs without it. */
+  readonly ignored?: RegExp;
   /** What depends on its version or configuration, and the end of the warning. */
   readonly doubtful?: readonly [RegExp, string];
 }
@@ -226,7 +228,9 @@ const tools: readonly Tool[] = [
     start: CHANGESET,
     part: CHANGESET,
     refused:
-      /--(?<=^[ \t]*--)[ \t]*(precondition-[\w-]+|property(?= +name:)|ignoreLines|include(All)?(?= +(file|path):)|changeset\b.*\s(ignore:true|runOrder:\w+|context\w*:"?@\w+))/im,
+      /--(?<=^[ \t]*--)[ \t]*(property(?= +name:[^]*\$\{)|ignoreLines|changeset\b.*\s(ignore:true|context\w*:"?@\w+))/im,
+    ignored:
+      /--(?<=^[ \t]*--)[ \t]*(precondition-[\w-]+|include(All)?(?= +(file|path):)|changeset\b.*\srunOrder:\w+)/im,
   },
   {
     name: 'dbmate',
@@ -253,7 +257,9 @@ const tools: readonly Tool[] = [
     hasDownSections: true,
     strictStart: GOOSE_UP,
     statementEnd: /^--\s*\+goose\s+StatementEnd.*/i,
-    refused: /^--\s*\+goose\s+envsub on/im,
+    // Only a variable before the end of the section matters.
+    refused:
+      /^--\s*\+goose\s+envsub on(?=(?:(?!^--\s*\+goose\s+(?:envsub off|down))[^])*?^(?![ \t]*--).*\$[{a-z_])/im,
   },
   {
     name: 'sql-migrate',
@@ -275,7 +281,8 @@ const tools: readonly Tool[] = [
     transaction: 'file',
     noTransaction: TERN_DIRECTIVE,
     hasDownSections: true,
-    refused: /\{\{-?\s*(\.[a-z]|(template|env|if|range|install_snapshot)\s).*?\}\}/i,
+    refused:
+      /\{\{(?<!^[ \t]*--.*)-?\s*(\.[a-z]|(template|env|if|range|install_snapshot)\s).*?\}\}/im,
   },
   {
     name: 'Flyway',
@@ -293,7 +300,7 @@ const tools: readonly Tool[] = [
     needsNoDirective: 'among such statements',
     noTransaction: /^executeInTransaction\s*=\s*false/im,
     settings: (path) => `${path}.conf`,
-    refused: /^shouldExecute(?=\s*=(?!\s*true\s*$))/im,
+    ignored: /^shouldExecute(?=\s*=(?!\s*true\s*$))/im,
     doubtful: [/\$\{[\w:.-]+\}/, `but init replaces no placeholders; ${RUN_THE_TOOL}`],
   },
   {
@@ -433,8 +440,8 @@ const tools: readonly Tool[] = [
         const needed = await dependenciesOf(folder, path);
         const later = needed.find((each) => each > path && files.includes(each));
         if (later !== undefined)
-          throw new FolderError(
-            `has ${path}, which depends on the later ${later}; ${RUN_THE_TOOL}`,
+          folder.warn(
+            `has ${path}, which depends on the later ${later}, but runs first; ${RUN_THE_TOOL}`,
           );
       }
       return sortedBy(files, (path) => (path.startsWith('post-apply') ? 'last' : ''));

@@ -255,27 +255,102 @@ test('a file without a number runs with a warning, unless the option skips it', 
   );
 });
 
+const changelog = (changes: string): string =>
+  `<databaseChangeLog><changeSet id="1" author="me">${changes}</changeSet></databaseChangeLog>`;
+
+test('a folder that 0.2.0 could load correctly loads, with a warning of what is ignored', async () => {
+  const two = folderOf('1.sql 2.sql');
+  const files = '<sqlFile path="2.sql"/><sqlFile path="1.sql" dbms="!h2"/>';
+  const forTwoServers =
+    '<sqlFile path="1.sql" dbms="PostgreSQL"/></changeSet><changeSet id="update all" dbms="h2"><sql/>';
+  const yaml = `databaseChangeLog:
+- preConditions:
+  - dbms:
+      type: h2
+- changeSet:
+    id: create-table
+    rollback:
+    - sql: drop
+    changes:
+    - sqlFile:
+        path: 1.sql`;
+  const json = { changeSet: { changes: [{ sqlFile: { path: '1.sql' } }], rollback: { sql: '' } } };
+  for (const [folder, expected, warning] of [
+    [
+      { ...two, 'a.xml': changelog(`${files}<rollback><dropTable/></rollback>`) },
+      '[2.sql] [1.sql]',
+      /^$/,
+    ],
+    [{ '1.sql': '', 'a.xml': changelog(forTwoServers) }, '[1.sql]', /^$/],
+    [{ '1.sql': '', 'a.yaml': yaml }, '[1.sql]', /whose preConditions init ignores/],
+    [{ '1.sql': '', 'a.json': JSON.stringify({ databaseChangeLog: [json] }) }, '[1.sql]', /^$/],
+    [
+      { '1.sql': '', 'a.xml': '<databaseChangeLog><include file="1.sql" context="a"/>' },
+      '[1.sql]',
+      /context/,
+    ],
+    [
+      { ...two, 'a.xml': changelog(files), 'b.xml': changelog(files) },
+      '[1.sql] [2.sql]',
+      /no changelog/,
+    ],
+    [{ '1.sql': `${CHANGESET}\n--precondition-sql-check` }, '[1.sql]', /precondition/],
+    [{ '1.sql': `${CHANGESET}\n--property name:a value:b` }, '[1.sql]', /^$/],
+    [
+      { '1_a.sql': '-- +goose Up\n-- +goose ENVSUB ON\n-- $A\n-- +goose ENVSUB OFF\n$B' },
+      '[1_a.sql]',
+      /^$/,
+    ],
+    [{ '1_a.sql': '-- {{.name}}', 'tern.conf': '[data]' }, '[1_a.sql]', /^$/],
+    [
+      { 'V1__a.sql': '', 'V1__a.sql.conf': 'shouldExecute=${a}==b' },
+      '[V1__a.sql]',
+      /shouldExecute/,
+    ],
+    [{ '1.sql': '-- depends: 2', '2.sql': '' }, '[1.sql] [2.sql]', /the later 2.sql/],
+    [folderOf('fee.sql fee@v1.0.sql'), 'fee.sql fee@v1.0.sql', /sqitch.plan/],
+  ] as const) {
+    assert.equal(await order(folder), expected);
+    assert.match(warnings(), warning);
+  }
+});
+
 test('what only the tool can apply is refused, and the error names migrate', async () => {
   for (const [files, cause] of [
     [journal('1_a'), 'lacks 1_a.sql'],
-    [{ '1.sql': '', '2.yaml': 'databaseChangeLog:\n- changeSet:' }, '2.yaml, whose changeSet'],
     [
-      { 'a/1.sql': '', 'a/2.json': '{"databaseChangeLog": [{"changeSet": {}}]}' },
-      '2.json, whose changeSet',
+      {
+        '1.sql': '',
+        '2.yaml': 'databaseChangeLog:\n- changeSet:\n    changes:\n    - createTable:',
+      },
+      '2.yaml, whose createTable',
     ],
     [
-      { '1.sql': '', 'a.xml': '<databaseChangeLog><include file="1.sql" context="a"/>' },
-      'whose context',
+      {
+        'a/1.sql': '',
+        'a/2.json': '{"databaseChangeLog": [{"changeSet": {"changes": [{"sql": {}}]}}]}',
+      },
+      '2.json, whose sql',
+    ],
+    [{ '1.sql': '', 'a.xml': changelog('<sqlFile path="1.sql" dbms="h2"/>') }, 'whose dbms'],
+    [{ '1.sql': '', 'a.xml': changelog('<sqlFile path="1.sql"/><addColumn/>') }, 'whose addColumn'],
+    [
+      { '1.sql': '', 'a.xml': changelog('<sqlFile path="1.sql"/><pro:createFunction/>') },
+      'createFunction',
+    ],
+    [
+      { '1.sql': '${v}', 'a.xml': changelog('<property name="v"/><sqlFile path="1.sql"/>') },
+      'property v',
+    ],
+    [
+      { '1.sql': '', 'a.yml': 'databaseChangeLog: [{sqlFile: {path: 1.sql}}, {createTable: {}}]' },
+      'createTable',
     ],
     [{ '1.sql': `${CHANGESET} dbms:oracle` }, 'whose dbms'],
     [{ '1.sql': `${CHANGESET}\n  --changeset me:2 dbms:!postgresql` }, 'whose dbms'],
     [{ '1.sql': `${CHANGESET}\n  --  changeset me:2 ignore:true` }, 'ignore:true'],
-    [{ '1.sql': `${CHANGESET}\n--precondition-sql-check` }, 'precondition'],
-    [folderOf('fee.sql fee@v1.0.sql'), 'sqitch.plan'],
-    [{ '1_a.sql': '-- +goose Up\n-- +goose ENVSUB ON' }, 'ENVSUB'],
+    [{ '1_a.sql': '-- +goose Up\n-- +goose ENVSUB ON\nselect ${A};' }, 'ENVSUB'],
     [{ '1_a.sql': "select '{{.name}}'", 'tern.conf': '[data]' }, 'only tern'],
-    [{ 'V1__a.sql': '', 'V1__a.sql.conf': 'shouldExecute=${a}==b' }, 'shouldExecute'],
-    [{ '1.sql': '-- depends: 2', '2.sql': '' }, 'the later 2.sql'],
     [folderOf('1.js'), 'code such as'],
   ] as const)
     await assert.rejects(order(files), new RegExp(`${cause}.* option migrate`));
