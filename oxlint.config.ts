@@ -147,10 +147,10 @@ export default defineConfig({
         'typescript/no-unsafe-function-type': 'error',
         'typescript/no-unsafe-member-access': 'error',
         'typescript/no-unsafe-return': 'error',
-        // Neither is an Error on purpose: capturing a stack costs more than the calls they end.
+        // None is an Error on purpose: capturing a stack costs more than the calls they end.
         'typescript/only-throw-error': [
           'error',
-          { allow: [{ from: 'file', name: ['Trap', 'WitError'] }] },
+          { allow: [{ from: 'file', name: ['Trap', 'WitError', 'Mismatch'] }] },
         ],
         'typescript/prefer-literal-enum-member': 'error',
         'typescript/prefer-promise-reject-errors': 'error',
@@ -216,6 +216,18 @@ export default defineConfig({
             message: exitAdvice,
           })),
         ],
+      },
+    },
+    {
+      // These tests use components and earlier releases, whose types are known only when they run.
+      files: ['tests/compatibility/*.ts', 'tests/languages/interfaces/*.ts'],
+      plugins: ['typescript'],
+      rules: {
+        'typescript/no-unsafe-argument': 'off',
+        'typescript/no-unsafe-assignment': 'off',
+        'typescript/no-unsafe-call': 'off',
+        'typescript/no-unsafe-member-access': 'off',
+        'typescript/no-unsafe-return': 'off',
       },
     },
     ...hostRules(naming),

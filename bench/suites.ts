@@ -22,6 +22,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   applications: 'applications/main.ts',
   disk: 'disk/main.ts',
   net: 'net/main.ts',
+  interfaces: 'interfaces/main.ts',
   sim: 'sim/main.ts',
   cluster: 'cluster/main.ts',
 };

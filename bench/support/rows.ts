@@ -17,6 +17,7 @@ export type Table =
   | 'applications'
   | 'files'
   | 'network'
+  | 'interfaces'
   | 'processes'
   | 'simulator'
   | 'raft';

@@ -105,6 +105,7 @@ export interface MariaDBClient {
    * transaction ends.
    *
    * The result is also an array of the rows, in which binary strings are bytes, and all other values are text.
+   * A variable that is later assigned another array needs the type `Record<string, string | Uint8Array | null>[]`.
    */
   query<Row = Record<string, unknown>>(
     sql: string,

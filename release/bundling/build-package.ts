@@ -26,9 +26,13 @@ const separate = (filter: RegExp, path: string): Plugin => ({
 });
 
 const separateFetch = (path: string): Plugin => separate(/\/http\/fetch\.ts$/, path);
+/** Not the worker's layer of the same name. */
+const separateInterfaces = (path: string): Plugin =>
+  separate(/^\.\.\/interfaces\/index\.ts$/, path);
 
 const FETCH = 'shim/src/net/http/fetch.ts';
 const SHARING = 'shim/src/sharing/index.ts';
+const INTERFACES = 'shim/src/interfaces/index.ts';
 const SERVER = 'shim/src/server/index.ts';
 
 const runtime = await bundle({
@@ -39,10 +43,15 @@ const runtime = await bundle({
     nats: 'shim/src/net/carrier/nats/index.ts',
     fetch: FETCH,
     sharing: SHARING,
+    interfaces: INTERFACES,
     sim: 'shim/src/sim/index.ts',
   },
   outdir: 'shim/dist',
-  plugins: [separateFetch('./fetch.js'), separate(/\/sharing\/index\.ts$/, './sharing.js')],
+  plugins: [
+    separateFetch('./fetch.js'),
+    separate(/\/sharing\/index\.ts$/, './sharing.js'),
+    separateInterfaces('./interfaces.js'),
+  ],
   external: ['node:*'],
 });
 // They import the runtime by name, so a page has one copy of it.
@@ -67,6 +76,7 @@ const nodeRuntime = await Promise.all([
       plugins: [
         separateFetch('./node-fetch.cjs'),
         separate(/\/sharing\/index\.ts$/, './node-sharing.cjs'),
+        separateInterfaces('./node-interfaces.cjs'),
       ],
     }),
   ),
@@ -126,7 +136,7 @@ const nodeRuntime = await Promise.all([
     ...forNode,
     ...nodeScript,
     platform: 'node',
-    entryPoints: { 'node-fetch': FETCH, 'node-sharing': SHARING },
+    entryPoints: { 'node-fetch': FETCH, 'node-sharing': SHARING, 'node-interfaces': INTERFACES },
   }),
 ]);
 writeRequireEntry('shim/dist');

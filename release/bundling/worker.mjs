@@ -7,6 +7,7 @@
  * worker, or a layer whose entry it imports, already has. Classes then keep their identity.
  */
 import { join, relative, resolve } from 'node:path';
+import manifest from '../../package.json' with { type: 'json' };
 import { bundle } from './bundle.ts';
 import { lazyModules } from './lazy-modules.ts';
 
@@ -95,8 +96,8 @@ export async function buildWorker(directory, { forNode = false, ...options } = {
         entryPoints: NODE_ENTRIES,
         external: ['node:*'],
         format: 'cjs',
-        // As in a module.
-        banner: { js: "'use strict';" },
+        // Strict as a module is. shim/src/nodejs/worker-copy.ts reads the version.
+        banner: { js: `'use strict';\n// backtab ${manifest.version}` },
         outdir: directory,
         outExtension: { '.js': '.cjs' },
         plugins: [lazyModules, ...plugins([]), sharedModules(worker.shared)],

@@ -238,7 +238,7 @@ export const systemCalls: Readonly<Record<string, readonly Entry[]>> = {
         'Otherwise no access raises `SIGSEGV` or `SIGBUS`, and guard pages catch nothing. ' +
         '`PROT_EXEC` is accepted, but memory cannot be executed.',
       '`PROT_GROWSDOWN` fails with `EINVAL`, also on the main stack. Two shared mappings of ' +
-        'one range have [one address](wasi-mapping.md#memory-mappings), so `PROT_WRITE` fails ' +
+        'one range have [one address](memory-mappings.md), so `PROT_WRITE` fails ' +
         'with `EACCES` for both if one may never write.',
     ),
     partial(

@@ -20,6 +20,13 @@ hidden void __start_reactor(void) {
   if (__start_main_thread) __start_main_thread();
 }
 
+// In sdk/kernel/process/between_calls.cc.
+void backtab_catch_up(void);
+
+__attribute__((export_name("backtab:between-calls"))) hidden void __between_calls(void) {
+  backtab_catch_up();
+}
+
 // Allocates the arguments of exports. The kernel's cabi_realloc could take them for the result of
 // another thread's read.
 __attribute__((export_name("cabi_export_realloc"))) void *backtab_allocate_argument(

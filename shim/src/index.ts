@@ -5,6 +5,7 @@
  * @packageDocumentation
  */
 export { spawn, type ExitStatus, type Node } from './page/spawn.ts';
+export { ComponentError, type Remote } from './page/remote.ts';
 export { browserProblem } from './abi/browser-problem.ts';
 export { DEFAULT_NETWORK } from './common/description.ts';
 export type { ConsoleOptions, SpawnOptions } from './page/options.ts';

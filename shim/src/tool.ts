@@ -129,7 +129,15 @@ export {
   withDependencies,
   type Ordered,
 } from './stack/order.ts';
-export { asPackage, importServer, load, type FoundPackage } from './stack/packages.ts';
+export { isForeign } from './common/package-name.ts';
+export {
+  asPackage,
+  hasOption,
+  hasOwnShared,
+  importServer,
+  load,
+  type FoundPackage,
+} from './stack/packages.ts';
 export { withoutClusterSite } from './stack/job-inputs.ts';
 export { pack, unpack } from './stack/packing.ts';
 export {
@@ -166,7 +174,7 @@ export { notify, takeNotices } from './test-runners/pool/notices.ts';
 export { Pool, type Loan } from './test-runners/pool/pool.ts';
 export { RULES_VARIABLE } from './test-runners/socket-rules.ts';
 export { readSettings } from './test-runners/variables/settings.ts';
-export { readTemplates, type Templates } from './test-runners/variables/variables.ts';
+export { withOwnVariables } from './test-runners/own-variables.ts';
 
 export type { NativeCommand, NativeProcess, NativeStream } from './wasi/exec/native-process.ts';
 export { mainModuleOf, type ModulePlace } from './wasi/processes/image.ts';

@@ -39,7 +39,7 @@ export async function preparePool(
   if (obstacle !== undefined) return () => Promise.reject(new Refusal(409, obstacle));
 
   const network = `templates-${process.pid}`;
-  const originals = servers.map((each) => ({ ...each, plan: forCopies(each.plan, network) }));
+  const originals = servers.map((each) => ({ ...each, plan: forCopies(each, network) }));
   // A snapshot now saves migrating twice. But a disk has the data of earlier runs, and a command without
   // migrations should not wait. The pool then starts from new servers at the first lease.
   const isFresh = servers.every(({ plan }) => plan.options['disk'] === undefined);
@@ -70,9 +70,8 @@ function obstacleOf({ plan: { name, options }, server }: Started): string | unde
 }
 
 /** Leaves out what only the command's own server can have. */
-function forCopies(plan: ServerPlan, network: string): ServerPlan {
-  const kept = Object.entries(plan.options).filter(
-    ([key]) => !['disk', 'publish', 'shared'].includes(key),
-  );
+function forCopies({ plan, hasOwnShared }: Started, network: string): ServerPlan {
+  const omitted = ['disk', 'publish', ...(hasOwnShared ? [] : ['shared'])];
+  const kept = Object.entries(plan.options).filter(([key]) => !omitted.includes(key));
   return { ...plan, options: { ...Object.fromEntries(kept), network } };
 }

@@ -2,8 +2,11 @@
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import {
+  hasOption,
+  hasOwnShared,
   importServer,
-  readTemplates,
+  isForeign,
+  withOwnVariables,
   type FoundPackage,
   type Original,
   type ServerPlan,
@@ -20,6 +23,8 @@ const LAST_LINES = 20;
 export interface Planned extends Omit<Original, 'server'> {
   /** Whether it has `migrations` or `migrate`. */
   readonly isMigrated: boolean;
+  /** Whether the option `shared` is its package's own. */
+  readonly hasOwnShared: boolean;
 }
 
 export type Started = Planned & Original;
@@ -41,14 +46,14 @@ export async function planServer(request: ServerRequest, log: boolean): Promise<
 }
 
 function planOf(
-  { name, options: { variables, ...options } }: ServerRequest,
+  { name, options: { ...options } }: ServerRequest,
   module: FoundPackage['module'],
   log: boolean,
 ): Omit<Planned, 'start'> {
   const take = (key: string): unknown => {
     const value = options[key];
     // A user's module may have an option of this name.
-    if (value === undefined || (/^(?!@backtab\/).*\//.test(name) && !lacks(module, key)))
+    if (value === undefined || (isForeign(name) && hasOption(module, key) !== false))
       return undefined;
     Reflect.deleteProperty(options, key);
     return value;
@@ -57,7 +62,7 @@ function planOf(
   if (migrate !== undefined && (typeof migrate !== 'string' || migrate.trim() === ''))
     throw new Error(`${name}: migrate takes one shell command; join several with &&`);
   if (migrations !== undefined) {
-    if (lacks(module, 'init'))
+    if (hasOption(module, 'init') === false)
       throw new Error(`${name} cannot load migrations; give it a command, with migrate=COMMAND`);
     const files = [migrations].flat().map((each) => locate(name, each));
     options['init'] = [options['init'] ?? [], files].flat();
@@ -66,22 +71,14 @@ function planOf(
     name,
     options: { ...options, ...(log && { log: logAs(name) }) },
     migrate,
-    variables: readTemplates(variables, [name]),
     inputs: [],
     fresh: 'test',
   };
-  return { plan, isMigrated: (migrations ?? migrate) !== undefined };
-}
-
-/** Whether a package says that it has no such option. */
-function lacks(module: FoundPackage['module'], key: string): boolean {
-  try {
-    // cast: the package checks the options.
-    module.validate?.({ [key]: '' } as never);
-    return false;
-  } catch (error) {
-    return messageOf(error).includes(`unknown key "${key}"`);
-  }
+  return {
+    plan: withOwnVariables(plan, module, [name]),
+    isMigrated: (migrations ?? migrate) !== undefined,
+    hasOwnShared: hasOwnShared(name, module),
+  };
 }
 
 function locate(name: string, path: unknown): URL {

@@ -1,6 +1,6 @@
 // Everything that the kernel passes through WASI 0.2 in a way that only backtab's shim understands.
 // The values mean nothing to other hosts, and each use has a fallback for them.
-// shim/src/wasi/extensions.ts is the other end; docs/reference/wasi-mapping.md has the table.
+// shim/src/wasi/extensions.ts is the other end; docs/reference/other-hosts.md has the table.
 
 #ifndef BACKTAB_KERNEL_HOST_EXTENSIONS_H_
 #define BACKTAB_KERNEL_HOST_EXTENSIONS_H_

@@ -4,6 +4,7 @@ import { Trap } from './errors.ts';
 import type { GuestMemory } from './guest-memory.ts';
 import { perType } from './per-type.ts';
 import type { SharedHandleTable } from './shared-handles.ts';
+import { typedArrays } from './typed-arrays.ts';
 
 /** A value on its way: its parts are such values again, and resources are the objects behind handles. */
 export type Value =
@@ -45,6 +46,8 @@ export interface Side {
   kindOf(resource: ResourceType): number;
   /** Present in programs that use the asynchronous ABI. */
   readonly asyncValues?: AsyncValues;
+  /** With this, each list of numbers is lifted as a typed array, which it is told of. */
+  readonly onTypedArray?: (list: ArrayBufferView<ArrayBuffer>) => void;
 }
 
 /** The types whose handles only the asynchronous ABI knows. */
@@ -326,6 +329,12 @@ function loadList(side: Side, element: ValueType, pointer: number, length: numbe
   side.memory.check(pointer, alignment, length * size);
   charge(side, length * size, element.kind === 'u8' ? 0 : length);
   // A copy: the other side may change or move its memory before it is stored.
+  const Typed = side.onTypedArray && typedArrays[element.kind];
+  if (Typed !== undefined) {
+    const list = new Typed(side.memory.bytes.slice(pointer, pointer + length * size).buffer);
+    side.onTypedArray?.(list);
+    return list;
+  }
   if (element.kind === 'u8') return side.memory.bytes.slice(pointer, pointer + length);
   const items: Value[] = [];
   for (let i = 0; i < length; i++) items.push(load(side, element, pointer + i * size));
@@ -454,8 +463,14 @@ export function lower(side: Side, type: ValueType, value: Value, flat: CoreValue
 function storeItems(side: Side, element: ValueType, items: Uint8Array | readonly Value[]): number {
   const { size, alignment } = layoutOf(element);
   const pointer = side.memory.allocate(alignment, items.length * size);
-  if (items instanceof Uint8Array) side.memory.bytes.set(items, pointer);
-  else for (const [i, item] of items.entries()) store(side, element, item, pointer + i * size);
+  if (ArrayBuffer.isView(items)) {
+    side.memory.bytes.set(
+      new Uint8Array(items.buffer, items.byteOffset, items.byteLength),
+      pointer,
+    );
+  } else {
+    for (const [i, item] of items.entries()) store(side, element, item, pointer + i * size);
+  }
   return pointer;
 }
 

@@ -55,6 +55,8 @@ export interface HostResource {
   readonly name: string;
   /** The key of the imported interface that defines it; set when that import is read. */
   definedBy?: string;
+  /** Only a resource of the page has one, from the same count as those of components. */
+  id?: number;
 }
 
 /** A resource that a component defines; each is an object of its own. */
@@ -72,6 +74,8 @@ export interface GuestResource {
 export interface FunctionType {
   readonly kind: 'function';
   readonly params: readonly ValueType[];
+  /** Those of the parameters. */
+  readonly names?: readonly string[];
   readonly result: ValueType | undefined;
   /** Whether it is an `async` function, which may block. */
   readonly isAsync?: boolean;

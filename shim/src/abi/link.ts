@@ -22,6 +22,7 @@ import {
   typeAt,
   UnsupportedError,
   type InstanceType,
+  type InstanceTypeExport,
   type Type,
   type TypeScope,
 } from './read-types.ts';
@@ -91,6 +92,14 @@ export interface CanonicalOptions {
   readonly callback?: CoreDefinition | undefined;
 }
 
+/** The options of a function that passes only numbers. */
+export const noOptions: CanonicalOptions = {
+  memory: undefined,
+  realloc: undefined,
+  postReturn: undefined,
+  encoding: undefined,
+};
+
 /** A core function as a function of its component. */
 export interface LiftedFunction {
   readonly kind: 'lifted';
@@ -127,6 +136,15 @@ export interface Linked {
   readonly isAsync: boolean;
   /** The functions that the component exports, by name, after {@link interfaceKey} and `#` if in one. */
   readonly exports: ReadonlyMap<string, LiftedFunction>;
+  readonly own: OwnInterfaces;
+}
+
+/** What a component imports and exports beside WASI, by name, after the interface and `#` if in one. */
+export interface OwnInterfaces {
+  readonly imports: ReadonlyMap<string, FunctionType>;
+  readonly exports: ReadonlyMap<string, LiftedFunction>;
+  /** Those that it defines and exports. */
+  readonly resources: ReadonlyMap<string, GuestResource>;
 }
 
 /** A function of the host. */
@@ -185,17 +203,32 @@ export function linkComponent(bytes: Uint8Array<ArrayBuffer>): Linked {
   const root = new ComponentScope(linker, undefined, undefined);
   root.read(bytes, undefined);
   const exports = new Map<string, LiftedFunction>();
-  for (const [interfaceName, { sort, item }] of root.exports) {
-    if (sort === 'function' && item.kind === 'lifted') exports.set(interfaceName, item);
-    if (sort !== 'instance') continue;
-    for (const [name, exported] of item) {
-      if (exported.sort === 'function' && exported.item.kind === 'lifted') {
-        exports.set(`${interfaceKey(interfaceName)}#${name}`, exported.item);
+  const own = {
+    imports: linker.ownImports,
+    exports: new Map<string, LiftedFunction>(),
+    resources: new Map<string, GuestResource>(),
+  };
+  for (const [outer, definition] of root.exports) {
+    const isInterface = definition.sort === 'instance';
+    for (const [inner, { sort, item }] of isInterface
+      ? definition.item
+      : [['', definition] as const]) {
+      const nameAfter = (from: string): string => (isInterface ? `${from}#${inner}` : outer);
+      if (sort === 'function' && item.kind === 'lifted') {
+        exports.set(nameAfter(interfaceKey(outer)), item);
+        if (isOwnName(outer)) own.exports.set(nameAfter(outer), item);
+      } else if (sort === 'type' && item.kind === 'resource' && item.resource.kind === 'guest') {
+        if (isOwnName(outer)) own.resources.set(nameAfter(outer), item.resource);
       }
     }
   }
   const { instances, binaries, parents, isAsync } = linker;
-  return { instances, binaries, components: parents.length, parents, isAsync, exports };
+  return { instances, binaries, components: parents.length, parents, isAsync, exports, own };
+}
+
+/** Whether an import or export is between the program and its page, and none of backtab's business. */
+export function isOwnName(name: string): boolean {
+  return !/^(backtab:|wasi:(cli|clocks|filesystem|http|io|random|sockets)\/)/.test(name);
 }
 
 /** What the keys of the interfaces of WASI 0.3 end with. */
@@ -217,6 +250,7 @@ class Linker {
   readonly instances: ModuleInstance[] = [];
   readonly binaries = new Map<ModuleOutline, Uint8Array<ArrayBuffer>>();
   readonly parents: (number | undefined)[] = [];
+  readonly ownImports = new Map<string, FunctionType>();
   isAsync = false;
   resources = 0;
 }
@@ -473,6 +507,8 @@ class ComponentScope implements TypeScope {
         const [unsupported] = callee.kind === 'lifted' ? unsupportedParts(callee.type) : [];
         if (unsupported !== undefined) throw new UnsupportedError(unsupported);
         this.#linker.isAsync ||= needsAsync(callee.type);
+        if (callee.kind === 'host' && isOwnName(callee.name))
+          this.#linker.ownImports.set(callee.name, callee.type);
         this.#defineCore(
           coreSort.function,
           callee.kind === 'host'
@@ -532,9 +568,7 @@ class ComponentScope implements TypeScope {
       throw new UnsupportedError(`the canonical function 0x${code.toString(16)}`);
     }
     const [, name, ...immediates] = known;
-    let options: CanonicalOptions = {
-      ...{ memory: undefined, realloc: undefined, postReturn: undefined, encoding: undefined },
-    };
+    let options = noOptions;
     let type: ValueType | undefined;
     let [isCancellable, slot] = [false, 0];
     for (const immediate of immediates) {
@@ -623,16 +657,31 @@ class ComponentScope implements TypeScope {
     const name = reader.externalName();
     const type = readExternalType(reader, this, name);
     const definition = given?.get(name);
+    const isOwn = given === undefined && isOwnName(name);
+    if (isOwn) this.#numberResources(type);
     if (definition !== undefined) {
       this.#define(definition);
+    } else if (isOwn && type?.sort === 'function') {
+      this.#functions.push({ kind: 'host', name, type: type.type });
     } else if (type?.sort === 'type') {
       this.types.push(type.type);
     } else if (given === undefined && type?.sort === 'instance') {
-      const key = interfaceKey(name);
+      const key = isOwn ? name : interfaceKey(name);
       this.#linker.isAsync ||= key.endsWith(P3);
       this.#instances.push(hostInstance(key, type.type));
     } else {
       throw new UnsupportedError(`the unresolved import ${name}`);
+    }
+  }
+
+  /** WASI's resources go by their names, which those of the page may have too. */
+  #numberResources(imported: InstanceTypeExport | undefined): void {
+    for (const part of imported?.sort === 'instance'
+      ? imported.type.exports.values()
+      : [imported]) {
+      if (part?.type.kind !== 'resource' || part.type.resource.kind !== 'host') continue;
+      const { resource } = part.type;
+      if (resource.definedBy === undefined) resource.id ??= this.#linker.resources++;
     }
   }
 

@@ -189,11 +189,12 @@ function readValueType(reader: Reader, scope: TypeScope): ValueType {
 }
 
 function readFunctionType(reader: Reader, scope: TypeScope): FunctionType {
+  const names: string[] = [];
   const params = Array.from({ length: reader.count() }, () => {
-    reader.name();
+    names.push(reader.name());
     return readValueType(reader, scope);
   });
-  return { kind: 'function', params, result: readResultType(reader, scope) };
+  return { kind: 'function', params, names, result: readResultType(reader, scope) };
 }
 
 /** Reads the type of a function's result; `undefined` where it has none. */

@@ -13,10 +13,10 @@ import {
 } from './wasm-encoder.ts';
 
 /**
- * A parameter of a core function: `i32`; `i64`, which the lower gets as a bigint; or `count`, an
+ * A parameter of a core function: `i32`, `f32` or `f64`; `i64`, which the lower gets as a bigint; or `count`, an
  * i64 that the lower gets as a number.
  */
-export type CoreParam = 'i32' | 'i64' | 'count';
+export type CoreParam = 'i32' | 'i64' | 'f32' | 'f64' | 'count';
 
 /**
  * The result of a core function and how its lower returns it.
@@ -44,16 +44,8 @@ export interface Lower {
   readonly shortcut?: (trampoline: WebAssembly.ExportValue) => WebAssembly.ExportValue;
 }
 
-const coreParamType = {
-  i32: valueType.i32,
-  i64: valueType.i64,
-  count: valueType.i64,
-} as const;
-const lowerParamType = {
-  i32: valueType.i32,
-  i64: valueType.i64,
-  count: valueType.f64,
-} as const;
+const coreParamType = { ...valueType, count: valueType.i64 } as const;
+const lowerParamType = { ...valueType, count: valueType.f64 } as const;
 const coreResultType = {
   none: [],
   i32: [valueType.i32],

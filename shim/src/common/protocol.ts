@@ -8,6 +8,7 @@ import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
 import type { WindowSize } from '../wasi/window-size.ts';
 import type { AdaptedProgram } from '../wasi/program.ts';
 import type { CheckpointPlace } from '../checkpoint-place.ts';
+import type { CallMessage, InterfacesDescription } from '../wasi/interfaces/calls.ts';
 import type { NodeDescription } from './description.ts';
 
 /**
@@ -63,6 +64,8 @@ export interface StartMessage {
   /** Files to write before the program starts, by absolute guest path. */
   readonly files: Readonly<Record<string, Uint8Array>>;
   readonly syncsFiles?: boolean | undefined;
+  /** Whether the page serves a component's own interfaces. */
+  readonly takesInterfaces?: boolean;
   /** The address of the module for networks across machines. */
   readonly natsUrl: string;
   readonly layerUrls: LayerUrls;
@@ -147,6 +150,7 @@ export type ToWorker =
   | StartMessage
   | PrepareMessage
   | RequestMessage
+  | CallMessage
   /** Bytes for stdin; never more than the worker granted. */
   | { readonly type: 'stdin'; readonly bytes: Uint8Array }
   | { readonly type: 'stdin-end' }
@@ -187,6 +191,9 @@ export type WorkerOutcome =
     };
 
 export type FromWorker =
+  /** Precedes `started` if the program has interfaces of its own. */
+  | { readonly type: 'interfaces'; readonly description: InterfacesDescription }
+  | CallMessage
   | { readonly type: 'started'; readonly name: string; readonly ip: string }
   /** The worker can take this many more bytes of stdin. */
   | { readonly type: 'stdin-credit'; readonly bytes: number }

@@ -22,6 +22,7 @@ import { splitProgram } from './split-programs.ts';
 import { serveLocks } from './thread-locks.ts';
 import { threadOrigin, type ThreadData } from './thread-platform.ts';
 import { nodeThread, startThread } from './threads.ts';
+import { staleCopyProblem } from './worker-copy.ts';
 
 /**
  * Deno searches all that a worker receives for ports, and visits each byte of an array. That takes many
@@ -83,7 +84,8 @@ const threadLauncher: Launcher = {
     worker.postMessage(data, [port2]);
     const releaseLocks = serveLocks(locks, port1);
     const failed = (error: unknown): void => {
-      events.failed(`the node's worker at ${nameOfUrl(url)} failed: ${messageOf(error)}`);
+      const cause = (script && staleCopyProblem(url)) || messageOf(error);
+      events.failed(`the node's worker at ${nameOfUrl(url)} failed: ${cause}`);
     };
     // In `process.exit`, it may end before the nodes that use its descriptors. A nested one ignores the option.
     const startKeeper = (): Worker =>

@@ -1,5 +1,10 @@
 /** Starts worker threads. This module loads little, so that the tool can start one before all else. */
-import { Worker, type WorkerOptions } from 'node:worker_threads';
+import {
+  getEnvironmentData,
+  setEnvironmentData,
+  Worker,
+  type WorkerOptions,
+} from 'node:worker_threads';
 import type { ScriptCache } from './code-cache.ts';
 import { enableFeatures, runtimeProblem } from './engine.ts';
 import { runtimeName } from './runtime-name.ts';
@@ -12,6 +17,14 @@ const nodeLimits = { maxYoungGenerationSizeMb: 24 };
  * live size. That would keep the memories of a dozen ended servers. A server's data is outside this heap.
  */
 export const serverLimits = { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: 768 };
+
+/** Each bundle of the package has a copy of this module, so the choice is kept in the thread. */
+const LIMITS_SERVERS = 'backtab.limits-servers';
+
+/** Applies {@link serverLimits} from now on, for copies that replace each other. They allow fewer files. */
+export function limitServers(): void {
+  setEnvironmentData(LIMITS_SERVERS, true);
+}
 
 /** By the URL of their script. */
 // oxlint-disable-next-line eslint-js/no-restricted-syntax -- they belong to no node yet
@@ -52,7 +65,9 @@ export function nodeThread(
   isForServers = false,
 ): Worker {
   enableFeatures();
-  const limits = isForServers ? serverLimits : nodeLimits;
+  const { maxYoungGenerationSizeMb } = isForServers ? serverLimits : nodeLimits;
+  const isLimited = isForServers && getEnvironmentData(LIMITS_SERVERS) === true;
+  const limits = isLimited ? serverLimits : { maxYoungGenerationSizeMb };
   const worker =
     spares.get(script.href) ?? startThread(script, { name, workerData: cache }, limits);
   spares.delete(script.href);

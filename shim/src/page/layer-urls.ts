@@ -10,6 +10,7 @@ export function layerUrls(): LayerUrls {
     const urls: Record<LayerFileName, URL> = {
       archive: new URL('./wasi-archive.js', import.meta.url),
       exec: new URL('./wasi-exec.js', import.meta.url),
+      interfaces: new URL('./wasi-interfaces.js', import.meta.url),
       p3: new URL('./wasi-p3.js', import.meta.url),
       server: new URL('./wasi-server.js', import.meta.url),
       http: new URL('./wasi-http.js', import.meta.url),

@@ -52,6 +52,11 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
    * parent directories are created. A path that ends in `/` creates an empty directory.
    */
   readonly files?: Readonly<Record<string, Uint8Array>>;
+  /**
+   * What a component imports beside WASI: for each WIT interface, by its name with or without the version, an
+   * object with its functions and classes. Names and values follow jco, and functions may be `async`.
+   */
+  readonly imports?: object | undefined;
   /** Which standard streams are terminals. By default none is, or all with `console`. */
   readonly terminal?: boolean | Partial<NodeDescription['terminal']>;
   /**
@@ -94,6 +99,8 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
   readonly shared?: boolean | undefined;
   /** Aborting it calls `kill()`, also after the program has started. */
   readonly signal?: AbortSignal | undefined;
+  /** Set where no user's code gets the node, and so could call its exports. @internal */
+  readonly refusesInterfaces?: boolean;
   /** Whether `files` are durable before the program starts. @internal */
   readonly syncsFiles?: boolean;
   /**

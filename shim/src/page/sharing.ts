@@ -39,7 +39,8 @@ export function spawnShared(options: SpawnOptions, source: NodeSource): Node {
   const node = loadSharing(killed.signal).then(({ shareNode, runtime }) =>
     shareNode(runtime, options, source),
   );
-  const later = (use: (node: Node) => unknown): void => void node.then(use, () => undefined);
+  const later = (use: (handle: Awaited<typeof node>) => unknown): void =>
+    void node.then(use, () => undefined);
   const output = (name: 'stdout' | 'stderr'): Node['stdout'] => {
     const { readable, writable } = new TransformStream<
       Uint8Array<ArrayBuffer>,
@@ -55,8 +56,11 @@ export function spawnShared(options: SpawnOptions, source: NodeSource): Node {
   };
   const input = node.then(({ stdin }) => stdin.getWriter());
   const started = node.then((each) => each.started);
-  // `exited` has the same news.
-  void Promise.allSettled([input, started]);
+  const exports = Promise.reject(
+    new Error('a shared program has no exports to call; start it without the option shared'),
+  );
+  // `exited` has the same news, and most callers want no exports.
+  void Promise.allSettled([input, started, exports]);
   const close = (): Promise<void> => input.then((writer) => writer.close()).catch(() => undefined);
   const failed = (error: unknown): ExitStatus => ({
     ...(killed.signal.aborted
@@ -74,6 +78,7 @@ export function spawnShared(options: SpawnOptions, source: NodeSource): Node {
     stdout: output('stdout'),
     stderr: output('stderr'),
     started,
+    exports,
     exited: node.then(({ exited }) => exited, failed),
     kill(signal) {
       const name = checkSignalName(signal);

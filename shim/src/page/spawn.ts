@@ -7,7 +7,9 @@ import { launcher, type Launcher, type NodeWorker } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
 import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
+import { OwnInterfaces } from './own-interfaces.ts';
 import { Publications, type PublishedPort, type PublishOptions } from './publish.ts';
+import type { Remote } from './remote.ts';
 import { spawnShared } from './sharing.ts';
 import { SignalWatchdog } from './signal-watchdog.ts';
 import { InputWriter, OutputReader } from './streams.ts';
@@ -38,8 +40,12 @@ export interface ExitStatus {
   readonly outputs: Readonly<Record<string, Uint8Array>>;
 }
 
-/** A running program: a dedicated worker with a name, an address, a disk and standard streams. */
-export interface Node {
+/**
+ * A running program: a dedicated worker with a name, an address, a disk and standard streams.
+ *
+ * @typeParam World - The type of the module that `jco types` declares for the component's world.
+ */
+export interface Node<World = unknown> {
   /** The program's standard input. Close it to signal end of file. */
   readonly stdin: WritableStream<Uint8Array>;
   /**
@@ -85,6 +91,11 @@ export interface Node {
    *   the address cannot be listened on; the error's `code` is then the errno name.
    */
   publish(port: number, options?: PublishOptions): Promise<PublishedPort>;
+  /**
+   * Resolves to the exports of a component that has WIT interfaces of its own, and no `wasi:cli/run`. Calls run
+   * one at a time, in order, and reject when the node ends. For any other program it rejects.
+   */
+  readonly exports: Promise<Remote<World>>;
 }
 
 /**
@@ -97,12 +108,12 @@ export interface Node {
  * @throws TypeError if an option is invalid. It throws an Error in Node.js before version 24. All
  *   other failures are reported by `exited`.
  */
-export function spawn(options: SpawnOptions): Node {
+export function spawn<World = unknown>(options: SpawnOptions): Node<World> {
   // Pages in plain JavaScript say null for what they leave out.
   for (const key of ['shared', 'signal'] as const)
     startFields[key](new JsonValue(options[key] ?? undefined, [key]));
   const { shared, signal, ...own } = options;
-  const node = shared === true ? share(own) : spawnOn(options);
+  const node = shared === true ? share({ ...own, imports: undefined }) : spawnOn(options);
   const kill = (): void => node.kill();
   if (signal?.aborted === true) kill();
   signal?.addEventListener('abort', kill);
@@ -116,7 +127,8 @@ function share(options: SpawnOptions): Node {
   const { source, argv0: file } = programSource(options.program);
   // The page's address may have changed by the time of a takeover.
   const program = source.kind === 'url' ? source.url : options.program;
-  return spawnShared({ ...withAbsoluteUrls(options), program }, { network, file, spawn });
+  const own = { ...withAbsoluteUrls(options), program, refusesInterfaces: true };
+  return spawnShared(own, { network, file, spawn });
 }
 
 /** What a node is given that does not get a worker and locks of its own. */
@@ -139,7 +151,11 @@ class PageNode implements Node {
   readonly stderr: ReadableStream<Uint8Array<ArrayBuffer>>;
   readonly started: Promise<{ readonly name: string; readonly ip: string }>;
   readonly exited: Promise<ExitStatus>;
+  readonly exports: Node['exports'];
 
+  readonly #interfaces: OwnInterfaces;
+  /** The signal that is ending a library. */
+  #haltedBy: SignalName | undefined;
   readonly #locks: LockHolder;
   readonly #worker: NodeWorker | undefined;
   readonly #input: InputWriter;
@@ -181,6 +197,10 @@ class PageNode implements Node {
     this.#halts = placement?.server.replaceable !== undefined;
     this.#enterRawMode = options.console?.enterRawMode;
     if ([node, ...mounts].some(({ disk }) => disk !== undefined)) this.#watchdog.allow();
+    this.#interfaces = new OwnInterfaces(options.imports, (message, transfer) =>
+      this.#post(message, transfer),
+    );
+    this.exports = this.#interfaces.exports;
     this.#trace = options.trace;
     this.#progress = options.progress;
     this.#relay = options.relay;
@@ -221,6 +241,7 @@ class PageNode implements Node {
       node: { argv0, network: DEFAULT_NETWORK, ...node, mounts },
       files: options.files ?? {},
       syncsFiles: options.syncsFiles,
+      takesInterfaces: placement === undefined && options.refusesInterfaces !== true,
       natsUrl,
       layerUrls: layerUrls(),
       tunnel: options.tunnel,
@@ -236,7 +257,12 @@ class PageNode implements Node {
     if (name !== 'SIGKILL' && (this.#claimedSignals & signalBit(name)) !== 0) {
       this.#post({ type: 'signal', number: signalNumbers[name] });
       if (isFatal(name)) this.#watchdog.watch(name);
-    } else if (isFatal(name) && this.#halts) {
+    } else if (
+      isFatal(name) &&
+      (this.#halts || (this.#interfaces.isLibrary && name !== 'SIGKILL'))
+    ) {
+      // A library has no other way to end with its disks written back.
+      if (!this.#halts) this.#haltedBy ??= name;
       this.#post({ type: 'halt', status: 128 + signalNumbers[name] });
       this.#watchdog.watch(name);
     } else if (isFatal(name)) {
@@ -293,6 +319,16 @@ class PageNode implements Node {
         break;
       case 'started':
         this.#startedResolvers.resolve({ name: message.name, ip: message.ip });
+        this.#interfaces.started();
+        break;
+      case 'interfaces':
+        void this.#interfaces.link(message.description);
+        break;
+      case 'call':
+      case 'return':
+      case 'throw':
+      case 'drop':
+        this.#interfaces.receive(message);
         break;
       case 'stdin-credit':
         this.#input.grant(message.bytes);
@@ -331,6 +367,12 @@ class PageNode implements Node {
         break;
       case 'output':
         this.#outputs[message.stream].push(message.bytes);
+        // The user of a library waits only for its calls, and would see no cause.
+        if (this.#interfaces.isLibrary && this.#outputs[message.stream].isStuck) {
+          console.warn(
+            `backtab: a library's calls will block, because nothing reads its ${message.stream}; read node.${message.stream}, or discard it with pipeTo(new WritableStream())`,
+          );
+        }
         break;
       case 'lock-acquire':
         void this.#locks.acquire(message.name, message.waitMs).then((held) => {
@@ -356,7 +398,18 @@ class PageNode implements Node {
         const { outcome, signal } = message;
         if (signal !== undefined) this.#relay?.diedOf(signal);
         const outputs = Object.fromEntries(message.outputs);
-        if (outcome.reason === 'exit') {
+        if (
+          outcome.reason === 'exit' &&
+          this.#haltedBy &&
+          outcome.status === 128 + signalNumbers[this.#haltedBy]
+        ) {
+          this.#end({
+            ...outcome,
+            reason: 'killed',
+            message: `killed by ${this.#haltedBy}`,
+            outputs,
+          });
+        } else if (outcome.reason === 'exit') {
           this.#end({ ...outcome, outputs });
         } else if (outcome.reason === 'killed') {
           this.#killBy('SIGKILL');
@@ -400,6 +453,7 @@ class PageNode implements Node {
     this.#locks.releaseAll();
     for (const channel of [...this.#portRequests.keys()]) this.#withdrawPort(channel);
     this.#publications.end(status.message ?? 'the program ended');
+    this.#interfaces.end(status.message ?? `the program has exited with status ${status.status}`);
     this.#input.close();
     this.#outputs.stdout.end();
     this.#outputs.stderr.end();

@@ -3,6 +3,7 @@
  * the reading side grants a number of bytes, the writing side never has more than that under way,
  * so a program that writes faster than it is read is slowed instead of buffered without bound.
  */
+import { STREAM_WINDOW } from '../common/protocol.ts';
 
 /** The readable end of stdout or stderr. */
 export class OutputReader {
@@ -10,6 +11,7 @@ export class OutputReader {
   readonly readable: ReadableStream<Uint8Array<ArrayBuffer>>;
   readonly #queue: Uint8Array<ArrayBuffer>[] = [];
   #received = 0;
+  #taken = 0;
   #ended = false;
   #wake: (() => void) | undefined;
 
@@ -30,6 +32,7 @@ export class OutputReader {
             return;
           }
           controller.enqueue(bytes);
+          this.#taken += bytes.byteLength;
           grant(bytes.byteLength);
         },
         cancel: () => {
@@ -45,6 +48,11 @@ export class OutputReader {
   /** How many bytes have come from the worker, read or not. */
   get received(): number {
     return this.#received;
+  }
+
+  /** Whether the program blocks at its next write, and nothing is about to read. */
+  get isStuck(): boolean {
+    return this.#received - this.#taken >= STREAM_WINDOW && !this.readable.locked;
   }
 
   /** Takes bytes from the worker. */

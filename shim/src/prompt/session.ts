@@ -167,6 +167,7 @@ class Session implements PromptSession<object> {
     const node = spawn({
       ...options,
       files: Object.fromEntries(files),
+      refusesInterfaces: true,
       terminal: true,
       console: this.#owner.terminal.console,
       progress: (message) => this.#owner.report('starting', message),

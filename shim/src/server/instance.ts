@@ -41,7 +41,8 @@ export class Instance<Options extends ServerOptions> {
     this.supervisor = new Supervisor(options, slot, realClock, () => locks.release());
     this.#locks = locks;
     this.#kind = kind;
-    this.#options = { ...withoutSeeds(kind, options), files, from: undefined, signal: undefined };
+    this.#options = { ...withoutSeeds(kind, options), files, from: undefined };
+    if (!('signal' in kind.options)) this.#options = { ...this.#options, signal: undefined };
     this.#plan = plan;
   }
 

@@ -1,6 +1,6 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { ServerSlot, type Node, type SpawnOptions } from '../index.ts';
-import { specifierOf } from '../common/package-name.ts';
+import { OWN_OPTIONS, specifierOf } from '../common/package-name.ts';
 import { spawnClient } from './client-guards.ts';
 import { withDownloads } from './downloads.ts';
 import { rethrowWithCode } from './errors.ts';
@@ -45,15 +45,16 @@ export function defineServer<Options extends ServerOptions>(
     (options) => programOf(kind, options),
     () => preloadDisks(kind.assets, false),
   );
+  const validate: Launcher<Options>['validate'] = (options) => {
+    try {
+      validateOptions(kind, options);
+    } catch (error) {
+      rethrowWithCode(error);
+    }
+  };
   return {
     start: (options = {}) => startServer(kind, options).catch(rethrowWithCode),
-    validate(options) {
-      try {
-        validateOptions(kind, options);
-      } catch (error) {
-        rethrowWithCode(error);
-      }
-    },
+    validate: Object.assign(validate, { [OWN_OPTIONS]: Object.keys(kind.options) }),
     simNode: (options = {}) => withDownloads(() => simNodeOf(kind, options)).catch(rethrowWithCode),
     run: (options) => runToEnd(kind, options).catch(rethrowWithCode),
     runInTerminal: (session, options) =>

@@ -11,6 +11,10 @@ export const DEFAULT_TIMEOUT_MS = 120_000;
 /** The contents of files, by path. Strings are encoded as UTF-8. */
 export type Files = Readonly<Record<string, string | Uint8Array>>;
 
+/** The type of an option that a package may replace by its own, with any type. */
+// oxlint-disable-next-line typescript/no-explicit-any -- only this lets an interface that extends ServerOptions redeclare it
+type Replaceable = any;
+
 /** The options that all servers have. Without `disk`, a server keeps its files in memory. */
 export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[number]> {
   /**
@@ -34,7 +38,7 @@ export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[num
   /** How long `start`, `stop`, `snapshot` and `restore` may take, in milliseconds. The default is two minutes. */
   readonly timeoutMs?: number;
   /**
-   * Runs one server for all tabs and workers of the origin, or for all callers in a thread of Node.js. Starts with the
+   * If `true`, runs one server for all tabs and workers of the origin, or for all callers in a thread of Node.js. Starts with the
    * same `network` and `name` get handles of the same server. The default name is that of its disk, or else of its
    * package, and the default address follows from the name. About one pair of names in 57,000 gets the same address, so
    * that the second fails with `EADDRINUSE`; give it an `ip`.
@@ -45,10 +49,10 @@ export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[num
    *   `password` or `scheme`. For other differences it warns, and the running tab's options apply.
    * - A server that exits is not restarted. If a tab fails twice to take over, its handles end with that error.
    */
-  readonly shared?: boolean | undefined;
+  readonly shared?: Replaceable;
   /**
-   * Aborting it ends a pending start, which rejects with the signal's reason. It has no effect on a server that is
+   * An `AbortSignal`. Aborting it ends a pending start, which rejects with the signal's reason. It has no effect on a server that is
    * ready. The next start can use the same name and disk immediately, as it can after calling `stop()`.
    */
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: Replaceable;
 }

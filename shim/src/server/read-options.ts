@@ -54,8 +54,14 @@ const commonFields = {
     if (typeof value.raw !== 'function') throw value.wrong('a function');
   }),
   timeoutMs: optional(between(1, 2 ** 31 - 1)),
-  ...startFields,
 };
+
+/** The readers of `shared` and `signal`, unless the package has an option of that name, as one of 0.2.0 may. */
+export function startFieldsOf({
+  options,
+}: Pick<Kind<ServerOptions>, 'options'>): Partial<typeof startFields> {
+  return Object.fromEntries(Object.entries(startFields).filter(([key]) => !(key in options)));
+}
 
 /**
  * Checks options without starting a server or reading a snapshot.
@@ -70,7 +76,9 @@ export function validateOptions<Options extends ServerOptions>(
     // A snapshot supplies the options that are required.
     ([key, read]) => [key, 'from' in options ? optional(read) : read] as const,
   );
-  object({ ...Object.fromEntries(own), ...commonFields })(new JsonValue(options, ['options']));
+  object({ ...Object.fromEntries(own), ...commonFields, ...startFieldsOf(kind) })(
+    new JsonValue(options, ['options']),
+  );
   // cast: as in `checkOptions`.
   kind.check?.(options as Options);
 }
@@ -84,7 +92,9 @@ export function checkOptions<Options extends ServerOptions>(
   options: object,
   kind: Kind<Options>,
 ): Options {
-  object({ ...kind.options, ...commonFields })(new JsonValue(options, ['options']));
+  object({ ...kind.options, ...commonFields, ...startFieldsOf(kind) })(
+    new JsonValue(options, ['options']),
+  );
   // cast: each member has just been checked, or will be by `spawn`.
   return options as Options;
 }

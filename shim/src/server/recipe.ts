@@ -7,14 +7,18 @@ import type { Server } from './server.ts';
 import type { Storage } from './storage.ts';
 
 /** The options that only one kind of server has. */
-export type OwnKeys<Options> = Exclude<keyof Options, keyof ServerOptions>;
+export type OwnKeys<Options> = Exclude<keyof Options, keyof ServerOptions> | Replaced;
+
+/** The common options whose names a package may use for its own. */
+type Replaced = 'shared' | 'signal';
 
 /** One kind of server. */
 export interface Kind<Options extends ServerOptions> {
   /** The package's name and files. */
   readonly assets: Assets;
-  /** The reader of each of its own options. */
-  readonly options: Record<OwnKeys<Options>, Reader<unknown>>;
+  /** The reader of each of its own options. One that is named `shared` or `signal` replaces the common option. */
+  readonly options: Record<Exclude<keyof Options, keyof ServerOptions>, Reader<unknown>> &
+    Partial<Record<Replaced, Reader<unknown>>>;
   /**
    * Those that supply data. The snapshot has that data, so only the first start sees them. Copies inherit
    * the other own options, which must be JSON values.

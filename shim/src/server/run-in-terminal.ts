@@ -12,8 +12,8 @@ export async function runInTerminal<Options extends ServerOptions>(
   session: PromptSession,
   options: ServerOptions,
 ): Promise<void> {
-  const { from, shared } = options;
-  if (shared === true)
+  const { from } = options;
+  if (options.shared === true && !('shared' in kind.options))
     throw new TypeError('an interpreter has only one terminal; remove the option shared');
   const { plan, slot } = await new Loading(kind.assets, options).run((loading) => {
     const opening =

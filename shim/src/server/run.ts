@@ -14,10 +14,7 @@ import { bytesOf } from './text.ts';
 import { realClock } from './timers.ts';
 
 /** The options of `run`: those of `start`, without a port, and with these. */
-export type RunOptions<Options> = Omit<
-  Options,
-  'port' | 'publish' | 'timeoutMs' | 'shared' | 'signal'
-> & {
+export type RunOptions<Options> = Omit<Options, 'port' | 'publish' | 'timeoutMs' | 'signal'> & {
   /** The program's standard input. By default it is empty. */
   readonly stdin?: string | Uint8Array;
   /** The absolute paths of files and directories to return in the result. */
@@ -52,7 +49,8 @@ async function runWith<Options extends ServerOptions>(
 ): Promise<RunResult> {
   const value = new JsonValue(given, ['options']);
   for (const [key, member] of value.entries()) {
-    if (['port', 'publish', 'shared'].includes(key) && member.raw !== undefined)
+    const isForServers = ['port', 'publish', 'shared'].includes(key) && !(key in kind.options);
+    if (isForServers && member.raw !== undefined)
       throw member.error('run waits for the end of the program; use start for a server');
   }
   const { stdin = '', outputs = [], signal, ...others } = given;

@@ -1,6 +1,6 @@
 /** The `start` of every package: in this tab alone, or for all tabs. */
 import { specifierOf } from '../common/package-name.ts';
-import { startFields, withAbsoluteUrls } from '../common/start-options.ts';
+import { withAbsoluteUrls } from '../common/start-options.ts';
 import { DEFAULT_NETWORK, network, ServerSlot } from '../index.ts';
 import { JsonValue } from '../json.ts';
 import { locate } from '../stack/sources.ts';
@@ -10,7 +10,7 @@ import { rethrowWithCode } from './errors.ts';
 import { launch } from './launch.ts';
 import { Loading } from './loading.ts';
 import type { ServerOptions } from './options.ts';
-import { validateOptions } from './read-options.ts';
+import { startFieldsOf, validateOptions } from './read-options.ts';
 import type { Kind } from './recipe.ts';
 import type { Server } from './server.ts';
 import { decodeSnapshot, encodeSnapshot } from './snapshot-file.ts';
@@ -26,16 +26,20 @@ export async function startServer<Options extends ServerOptions>(
   given: object,
 ): Promise<Server> {
   const value = new JsonValue(given, ['options']);
+  const fields = startFieldsOf(kind);
   for (const [key, member] of value.entries())
-    if (key === 'shared' || key === 'signal') startFields[key](member);
+    if (key === 'shared' || key === 'signal') fields[key]?.(member);
   const options: ServerOptions = given;
   const { remote, signal, isTakeover } = sharingOf(options);
   if (remote) return completed(kind, options, remote);
   // A recipe sees what a stack has decided among its options.
-  const own =
-    SHARING in options ? { ...options, signal, shared: isTakeover !== undefined } : options;
+  const decided = {
+    ...(fields.signal && { signal }),
+    ...(fields.shared && { shared: isTakeover !== undefined }),
+  };
+  const own = SHARING in options ? { ...options, ...decided } : options;
   return await succession.start(resourcesOf(options), { ...options, signal }, () =>
-    options.shared === true ? share(kind, options) : launch(kind, own),
+    fields.shared && options.shared === true ? share(kind, options) : launch(kind, own),
   );
 }
 
@@ -49,14 +53,17 @@ async function share<Options extends ServerOptions>(
   const { from } = options;
   // A router may have changed the page's address by the time of a takeover.
   const located = typeof from === 'string' && from !== '' && { from: locate(from).location };
-  const absolute = { ...withAbsoluteUrls(options), ...located };
-  const { shareServer, runtime } = await ServerSlot.loadSharing(options.signal);
+  const { signal } = sharingOf(options);
+  const absolute = { ...withAbsoluteUrls(options), ...located, signal };
+  const own = 'signal' in kind.options && { signal: options.signal as unknown };
+  const { shareServer, runtime } = await ServerSlot.loadSharing(signal);
   const remote = await shareServer(runtime, absolute, {
     package: name,
     network: networkName,
     command: (kind.command ?? []).map((key): unknown => Reflect.get(options, key)),
     sockets: network(networkName),
-    start: (placed, isTakeover) => launch(kind, { ...placed, [SHARING]: { isTakeover } }),
+    start: (placed, isTakeover) =>
+      launch(kind, { ...placed, ...own, [SHARING]: { isTakeover, ...sharingOf(placed) } }),
     standBy: (placed) => ServerSlot.standBy(specifierOf(name), placed),
   });
   return completed(kind, options, remote);

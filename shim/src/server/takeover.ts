@@ -30,8 +30,11 @@ export interface Sharing {
 
 /** Reads it from options that need not have been validated. */
 export function sharingOf(options: {
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: unknown;
   readonly [SHARING]?: Sharing;
 }): Sharing {
-  return { signal: options.signal, ...options[SHARING] };
+  // A package may have an option of that name, such as that of a Unix signal.
+  const isForAbort = 'throwIfAborted' in Object(options.signal);
+  // cast: it has that class's method.
+  return { signal: isForAbort ? (options.signal as AbortSignal) : undefined, ...options[SHARING] };
 }

@@ -28,7 +28,11 @@ export interface NodeSource {
 }
 
 /** Returns a handle of the program. Its `kill` takes only a valid name. */
-export function shareNode(runtime: Runtime, options: SpawnOptions, source: NodeSource): Node {
+export function shareNode(
+  runtime: Runtime,
+  options: SpawnOptions,
+  source: NodeSource,
+): Omit<Node, 'exports'> {
   const [stdout, stderr] = [new Output(), new Output()];
   const handle = new Handle(runtime, serviceOf(options, source), {
     // cast: a program prints bytes. A reader may transfer its copy.

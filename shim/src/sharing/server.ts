@@ -35,7 +35,8 @@ export async function shareServer(
   given: ServerOptions,
   source: ServerSource,
 ): Promise<RemoteServer> {
-  const { signal, log, ...options } = given;
+  const typed: Omit<ServerOptions, 'signal'> & { signal?: AbortSignal } = given;
+  const { signal, log, ...options } = typed;
   const { sockets } = source;
   const service = serviceOf(options, source);
   let url: string | undefined;

@@ -6,12 +6,6 @@ import { fetchFile } from '../hosting.ts';
 import { nameOfUrl, reasonOf } from '../urls.ts';
 import { SimulationError } from './error.ts';
 
-/** Set by the build; absent when the sources run as they are. */
-declare const BACKTAB_VERSION: string;
-
-/** The version of the package. */
-export const version = typeof BACKTAB_VERSION === 'undefined' ? 'source' : BACKTAB_VERSION;
-
 /** Creates a host in real time. The caller closes it. */
 export function realHost(): RealHost {
   return new RealHost();

@@ -15,7 +15,8 @@ import {
 } from '../json.ts';
 import { readFileSystem } from './disk/choice.ts';
 import { fromBase64, toBase64 } from './base64.ts';
-import { sha256, version } from './engine.ts';
+import { version } from '../common/version.ts';
+import { sha256 } from './engine.ts';
 import { SimulationError } from './error.ts';
 import { readExpectation } from './expectation.ts';
 import {
@@ -29,6 +30,7 @@ import { packRecording, unpackRecording, type Recording } from './recording/form
 import { failureKinds, type FailedRun, type Failure, type FaultPlace } from './result.ts';
 import { CURRENT_RULES } from './rules.ts';
 import type { Setup } from './setup.ts';
+import type { World } from './workload.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -129,7 +131,9 @@ export interface FailureFile {
    * @param supplied - The missing programs and files, in any order.
    * @throws SimulationError if one is still missing.
    */
-  options(supplied?: readonly Uint8Array[]): Promise<SimulationOptions>;
+  options(
+    supplied?: readonly Uint8Array[],
+  ): Promise<SimulationOptions & { workload?: (world: World) => Promise<void> }>;
 }
 
 /** Writes the text of a failure file. */
@@ -214,7 +218,7 @@ export function readFailureFile(text: string): FailureFile {
   const missing = [...distinct.values()].filter(
     (each) => each.sha256 !== EMPTY_DIGEST && !(each.sha256 in contents),
   );
-  const options = async (supplied: readonly Uint8Array[] = []): Promise<SimulationOptions> => {
+  const options: FailureFile['options'] = async (supplied = []) => {
     const found = new Map<string, Bytes>();
     const given = [...supplied.map((bytes) => new Uint8Array(bytes)), new Uint8Array(0)];
     for (const bytes of [...Object.values(contents).map(fromBase64), ...given]) {

@@ -52,6 +52,16 @@ export function formatReport(
   finding: Finding,
   options: { readonly full?: boolean | undefined } = {},
 ): string {
+  const sections = [...headlineSections(formatHeadline(finding.shrunk)), ...detailsOf(finding)];
+  return options.full ? sections.map(({ text }) => text).join('\n\n') : fit(sections);
+}
+
+/** The report for an error, whose headline is whole so that a test can match it. @internal */
+export function formatError(finding: Finding): string {
+  return `${formatHeadline(finding.shrunk)}\n\n${fit(detailsOf(finding))}`;
+}
+
+function detailsOf(finding: Finding): Section[] {
   const { original, shrunk } = finding;
   const { failure, faults } = shrunk;
   const total = original.faults.length;
@@ -62,8 +72,7 @@ export function formatReport(
   const placed = faults.map((it) => ({ ...it, text: `${it.text} (${it.event} #${it.index})` }));
   const outputs = outputSections(failure);
   const rank = rankFaults([failure.message, ...outputs.map(({ text }) => text)].join('\n'));
-  const sections = [
-    ...headlineSections(formatHeadline(shrunk)),
+  return [
     ...[timedList(heading, placed), ...incidentSections(shrunk)].map((text) => ({
       text,
       weight: 4,
@@ -80,7 +89,6 @@ export function formatReport(
     ...outputs,
     ...shrinkingSections(finding).map(essential),
   ];
-  return options.full ? sections.map(({ text }) => text).join('\n\n') : fit(sections);
 }
 
 const essential = (text: string): Section => ({ text, weight: 3, rank: rankAll });

@@ -7,7 +7,7 @@ import { DiskError, MemoryStore, openDisk, openReadOnlyDisk } from '../disk/inde
 import { importTar } from '../disk/tar/import-tar.ts';
 import { boolean, JsonValue, list, oneOf, optional } from '../json.ts';
 import { parseHost } from '../net/address.ts';
-import { loadProgram, ProgramError, type Program } from '../wasi/program.ts';
+import { loadProgram, ProgramError, refuseOwnInterfaces, type Program } from '../wasi/program.ts';
 import { Mounts } from '../worker/mounts.ts';
 import { Compiler } from './compiler.ts';
 import { readFileSystem, type SimFileSystem } from './disk/choice.ts';
@@ -257,6 +257,7 @@ class Loader {
   async #program(binary: Bytes): Promise<Program> {
     const digest = await sha256(binary);
     const program = this.#programs.get(digest) ?? (await loadProgram(this.#host, binary));
+    refuseOwnInterfaces(program);
     this.#programs.set(digest, program);
     return program;
   }

@@ -5,7 +5,7 @@ import type { EventCount } from './model.ts';
 import type { SimulationOptions } from './options.ts';
 import { MOST_CALLS } from './recording/calls.ts';
 import { recordedRun, type Call, type RecordedRun, type Recording } from './recording/format.ts';
-import { formatReport } from './report.ts';
+import { formatError } from './report.ts';
 import type { FailedRun, RunResult } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import { Run, type RunContext } from './run.ts';
@@ -119,7 +119,7 @@ class Simulator implements Simulation {
     if (finding !== undefined) {
       const { seed } = finding.original;
       const replay = `Replay it with check({ seeds: [${seed}, ${seed}] }), or see its events with run(${seed}, { onevent }).`;
-      throw new SimulationFailure(`${formatReport(finding)}\n\n${replay}`, finding);
+      throw new SimulationFailure(`${formatError(finding)}\n\n${replay}`, finding);
     }
     if (empty.length > 0)
       console.warn(`backtab: the search may have tested nothing: ${empty.join('; ')}`);

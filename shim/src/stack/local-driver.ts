@@ -38,6 +38,8 @@ export interface RunOptions {
   readonly onserver?: (node: string, server: RunningServer) => void;
   /** Ends the starts of servers that are not ready yet. @internal */
   readonly killed?: AbortSignal;
+  /** Whether the key `restart` also applies after Back. @internal */
+  readonly restartsAfterBack?: boolean;
 }
 
 /** How many characters of each node's output are kept. */
@@ -49,6 +51,7 @@ export class LocalDriver implements Driver<NodePlan> {
   readonly servers = new Map<string, RunningServer>();
   /** The nodes whose files have changed since the stack started, by name. */
   readonly replaced = new Map<string, NodePlan>();
+  readonly restartsAfterBack: boolean | undefined;
   readonly #logs = new Map<string, string>();
   readonly #network: Network;
   readonly #packages: ReadonlyMap<string, FoundPackage>;
@@ -58,6 +61,7 @@ export class LocalDriver implements Driver<NodePlan> {
     this.#network = network;
     this.#packages = packages;
     this.#options = options;
+    this.restartsAfterBack = options.restartsAfterBack;
   }
 
   /** The end of a node's output. */
@@ -124,6 +128,7 @@ export class LocalDriver implements Driver<NodePlan> {
     const write = (line: string): void => this.#print(name, `${line}\n`);
     const options = {
       ...{ ...fields, program, files, syncsFiles: this.#options.resume !== undefined },
+      refusesInterfaces: true,
       ...(workerUrl && { workerUrl }),
       ...(trace && { trace: { packages: trace, write } }),
     };

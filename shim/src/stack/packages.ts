@@ -2,7 +2,7 @@
 import type { ExitStatus, SignalName, TCPSocketOpenInfo } from '../index.ts';
 import { scriptProblem, urlInError } from '../hosting.ts';
 import { codeOf, messageOf } from '../thrown.ts';
-import { specifierOf } from '../common/package-name.ts';
+import { isForeign, OWN_OPTIONS, specifierOf } from '../common/package-name.ts';
 import { hasFileSystem } from './sources.ts';
 import { builtin } from '../common/builtin.ts';
 
@@ -96,6 +96,27 @@ export function packageOf(
   const { module } = packages.get(name) ?? {};
   if (module === undefined) throw new Error(`the package ${name} is missing`);
   return module;
+}
+
+/** Whether a package has an option. Undefined if it does not refuse unknown ones as `defineServer` does. @internal */
+export function hasOption(module: ServerPackage, key: string): boolean | undefined {
+  const refuses = (name: string): boolean => {
+    try {
+      // cast: the package checks the options.
+      module.validate?.({ [name]: '' } as never);
+      return false;
+    } catch (error) {
+      return messageOf(error).includes(`unknown key "${name}"`);
+    }
+  };
+  if (refuses(key)) return false;
+  return refuses('no such option') ? true : undefined;
+}
+
+/** Whether a package's option `shared` has a meaning of its own, as it may in one for 0.2.0. @internal */
+export function hasOwnShared(name: string, module: ServerPackage): boolean {
+  const own: unknown = Reflect.get(Object(Reflect.get(module, 'validate')), OWN_OPTIONS);
+  return Array.isArray(own) ? own.includes('shared') : isForeign(name);
 }
 
 /** Imports what only the page or the process can resolve. */

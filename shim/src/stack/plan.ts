@@ -19,7 +19,7 @@ import { ClusterError } from './error.ts';
 import { Exclusions } from './exclusions.ts';
 import { GitIgnores } from './git-ignores.ts';
 import { filesOf, inputsOf } from './job-inputs.ts';
-import type { FoundPackage } from './packages.ts';
+import { hasOwnShared, type FoundPackage } from './packages.ts';
 import { pack } from './packing.ts';
 import { finishOptions, mapOptions, type ServerOptions } from './server-options.ts';
 import { hasFileSystem, type Source } from './sources.ts';
@@ -311,6 +311,10 @@ class Loader {
     try {
       const found = await this.#options.importServer(server.package);
       this.packages.set(server.package, found);
+      if (typeof options['shared'] === 'boolean' && !hasOwnShared(server.package, found.module)) {
+        const place = new JsonValue(options['shared'], ['options', 'shared']);
+        throw place.error('tabs share a whole stack; pass this option to up()');
+      }
       // A package checks only the form of a value, so the variables can stay.
       const given = finishOptions(options, expander(new Map()));
       // cast: the package checks them.

@@ -38,6 +38,7 @@ export async function spawnSeeded(options: SpawnOptions, seed: Uint8Array): Prom
       stdout: node.stdout,
       stderr: node.stderr,
       started: node.started,
+      exports: node.exports,
       exited,
     },
     kill: (signal) => node.kill(signal),

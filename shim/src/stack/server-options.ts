@@ -58,7 +58,6 @@ export function readServerOptions(
 ): ServerOptions {
   if (value.raw === undefined) return {};
   for (const [key, member] of value.entries()) {
-    if (key === 'shared') throw member.error('tabs share a whole stack; pass this option to up()');
     if (key === 'network') throw member.error('write this at the top of the file');
     if (Object.hasOwn(nodeKeys, key))
       throw member.error(`write this beside "server", as the node's key "${nodeKeys[key]}"`);

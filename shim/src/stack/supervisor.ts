@@ -46,6 +46,8 @@ export interface Launch {
 
 /** The place where nodes run. */
 export interface Driver<Node> {
+  /** Whether `restart` also applies when the visitor returns to the page with Back. */
+  readonly restartsAfterBack?: boolean | undefined;
   /** Starts a node. If it rejects, the node is not restarted. */
   launch(node: Node, launch: Launch): Promise<Run>;
   /** Keeps other nodes from taking this node's address while it is down. */
@@ -346,7 +348,8 @@ export class Supervisor<Node extends Ordered & { readonly server?: unknown }> {
 
   /** A node that has never started has a mistake in its options, which a restart does not fix. */
   #restarts({ node: { restart }, hasStarted }: Member<Node>, exit: NodeExit): boolean {
-    if (this.#shutdown.signal.aborted || !hasStarted || codeOf(exit) === PAGE_LEFT) return false;
+    if (this.#shutdown.signal.aborted || !hasStarted) return false;
+    if (codeOf(exit) === PAGE_LEFT && this.#driver.restartsAfterBack !== true) return false;
     return restart === 'always' || (restart === 'on-failure' && exit.status !== 0);
   }
 

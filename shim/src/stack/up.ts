@@ -8,6 +8,7 @@ import { forgetLostWork, localDisks } from './job-records.ts';
 import type { RunOptions } from './local-driver.ts';
 import { asPackage, importServer, type FoundPackage, type ServerPackage } from './packages.ts';
 import { loadPlan, type Plan } from './plan.ts';
+import { makeWayFor, yieldAfterBack } from './returned.ts';
 import { upShared } from './shared.ts';
 import { locate, machineSource, withFiles } from './sources.ts';
 import { RunningStack, type Stack } from './stack.ts';
@@ -92,6 +93,7 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
   const placed = network === undefined ? plan : inNetwork(plan, network);
   const resources = placed.nodes.flatMap(({ description }) => resourcesOf(description));
   return await succession.start(resources, options, async () => {
+    await makeWayFor(resources);
     if (options.shared === true)
       return await upShared(placed, packages, absolute, (resumed, own) =>
         start(resumed, packages, { ...absolute, ...own }),
@@ -99,8 +101,8 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
     const pending = new AbortController();
     const abort = (): void => pending.abort(signal?.reason);
     signal?.addEventListener('abort', abort);
-    const own = { ...options, ...(signal && { killed: pending.signal }) };
-    return await start(placed, packages, own).finally(() =>
+    const own = { ...options, ...(signal && { killed: pending.signal }), restartsAfterBack: true };
+    return await start(placed, packages, own, resources).finally(() =>
       signal?.removeEventListener('abort', abort),
     );
   });
@@ -111,10 +113,12 @@ async function start(
   plan: Plan,
   packages: ReadonlyMap<string, FoundPackage>,
   options: RunOptions,
+  resources?: readonly string[],
 ): Promise<Stack> {
   const { killed } = options;
   await forgetLostWork(plan, localDisks(plan.network));
   const stack = await RunningStack.start(plan, packages, options);
+  if (resources) yieldAfterBack(stack, resources);
   killed?.addEventListener('abort', () => void stack.killAll());
   try {
     killed?.throwIfAborted();

@@ -4,7 +4,8 @@ import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { dictionary, JsonValue, list, oneOf, optional } from '../json.ts';
 import { runtimeProblem } from '../nodejs/engine.ts';
-import { readTemplates, type Templates } from './variables/variables.ts';
+import { readVariables } from './own-variables.ts';
+import type { Templates } from './variables/variables.ts';
 
 /** The server that a function in `migrate` gets. */
 export interface MigratedServer {
@@ -29,9 +30,10 @@ export interface TestServerOptions {
   readonly migrate?: string | ((server: MigratedServer) => unknown);
   /**
    * More variables to set, such as `{ DB_PORT: '{port}' }`. A value can contain `{url}`, `{host}`, `{port}`,
-   * `{user}`, `{password}` and `{database}`. `false` leaves a variable as it is.
+   * `{user}`, `{password}` and `{database}`. `false` leaves a variable as it is. If the server's package has an
+   * option of this name, it gets the value instead, which can then have any type.
    */
-  readonly variables?: Readonly<Record<string, string | false>>;
+  readonly variables?: unknown;
   /** The files and folders that `migrate` reads, for watch mode. The default is the whole project. */
   readonly watch?: string | URL | readonly (string | URL)[];
   /** Whether each test gets fresh data, which is the default, or only each file. */
@@ -114,9 +116,7 @@ export function planServers(servers: TestServers, root: string, origin: Origin):
       return resolve(root, text('a path or a URL', each));
     };
     const paths = (each: JsonValue) => (Array.isArray(each.raw) ? list(path)(each) : [path(each)]);
-    const { migrations, migrate, variables, watch, fresh, ...given } = dictionary(({ raw }) => raw)(
-      value,
-    );
+    const { migrations, migrate, watch, fresh, ...given } = dictionary(({ raw }) => raw)(value);
     for (const [key, remedy] of Object.entries(refused))
       if (given[key] !== undefined) throw value.below(key, given[key]).error(remedy);
     const folders = optional(paths, [])(value.below('migrations', migrations));
@@ -138,7 +138,7 @@ export function planServers(servers: TestServers, root: string, origin: Origin):
           : optional((each) => text('a shell command or a function', each))(
               value.below('migrate', migrate),
             ),
-      variables: readTemplates(variables, value.path),
+      variables: readVariables(name, given['variables']),
       inputs,
       watch: optional(paths)(value.below('watch', watch)),
       fresh: optional(oneOf('test', 'file'), 'test')(value.below('fresh', fresh)),

@@ -144,7 +144,13 @@ function watchClient(
   { port, isRedis, counter }: SocketRules['servers'][number],
 ): void {
   const count = (): number => stat(counter, { throwIfNoEntry: false })?.size ?? NaN;
-  const first = count();
+  let first: number;
+  try {
+    first = count();
+  } catch {
+    // A child with `--permission` may not read the file, and sees resets as they are.
+    return;
+  }
   let resolve: () => void;
   // The Node.js of a test's child process may lack `Promise.withResolvers`.
   const ended = new Promise<void>((done) => void (resolve = done));

@@ -15,6 +15,7 @@ import { sharedModules } from './shared-modules.ts';
 const entries = {
   archive: () => import('./archive/index.ts'),
   exec: () => import('./exec/index.ts'),
+  interfaces: () => import('./interfaces/index.ts'),
   // Part of the worker, because sites that run such programs may serve no file but worker.js.
   p1: () => Promise.resolve(p1),
   p3: () => import('./p3/index.ts'),

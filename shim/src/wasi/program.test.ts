@@ -124,12 +124,8 @@ test('imports that WASI 0.2 does not have are named', async () => {
     'the program is a core module that imports wasi:cli/stdin@0.3.0; make it a component with wasm-tools component new',
   );
   assert.equal(
-    refusal(await importing('wasi:nn/graph@0.2.0')),
-    'the program imports wasi:nn/graph@0.2.0, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it',
-  );
-  assert.equal(
-    refusal(await importing('acme:db/rows')),
-    'the program imports acme:db/rows, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it',
+    refusal(await importing('backtab:db/rows')),
+    'the program imports backtab:db/rows, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it',
   );
   assert.equal(
     refusal(await assemble('(module (import "env" "invoke" (func)) (func (export "_start")))')),
@@ -160,9 +156,10 @@ test('all kinds of imports and types of names are read', async () => {
     refusal(
       await assemble(`(component
         (import "a" (func)) (import "b" (type (sub resource))) (import "c" (type (eq 0)))
-        (import "d" (core module)) (import "wasi:http/types@0.2.0" (instance)))`),
+        (import "d" (core module)) (import "wasi:http/types@0.2.0" (instance))
+        (import "backtab:db/last" (instance)))`),
     ),
-    'the program imports a, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it',
+    'the program imports backtab:db/last, which backtab does not provide; rebuild it without that import, or compose it with a component that exports it',
   );
   assert.equal(
     refusal(

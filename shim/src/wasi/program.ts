@@ -1,10 +1,12 @@
 import { readOutline, type ComponentOutline, type ModuleOutline } from '../abi/component.ts';
 import { embeddedEncoding } from '../abi/embedded-type.ts';
 import {
+  isOwnName,
   linkComponent,
   P3,
   type LiftedFunction,
   type ModuleInstance,
+  type OwnInterfaces,
   type StringEncoding,
 } from '../abi/link.ts';
 import { UnsupportedError } from '../abi/read-types.ts';
@@ -71,8 +73,12 @@ export interface ComponentProgram {
   readonly isAsync: boolean;
   /** The functions that it exports; see `Linked.exports`. */
   readonly exports: ReadonlyMap<string, LiftedFunction>;
-  /** What the host calls: the function that handles a request, or else `wasi:cli/run`. */
-  readonly run: LiftedFunction;
+  /** What the host calls: the function that handles a request, or else `wasi:cli/run`. A library has neither. */
+  readonly run: LiftedFunction | undefined;
+  /** What it needs from its page, and what the page can call if it is a library. */
+  readonly own: OwnInterfaces;
+  /** If it has any of those: why it cannot run without a page. */
+  readonly needsPage: string | undefined;
   /** Whether it handles HTTP requests. If it is a command as well, its `main` is only a stub. */
   readonly isHandler: boolean;
   /** Whether it imports wasi:http. */
@@ -110,8 +116,10 @@ const HTTP_IMPORT = /^wasi:http\/(types|outgoing-handler)@0\.2\./;
 export function examineProgram(binary: Uint8Array<ArrayBuffer>): ProgramShape {
   const outline = outlineOf(binary);
   if (outline.kind === 'module') return examineModule(outline);
-  for (const name of outline.imports) if (!HTTP_IMPORT.test(name)) checkImport(name);
-  if (!outline.exports.some((name) => ENTRY_EXPORT.test(name))) {
+  for (const name of outline.imports) {
+    if (!HTTP_IMPORT.test(name) && !isOwnName(name)) checkImport(name);
+  }
+  if (!outline.exports.some((name) => ENTRY_EXPORT.test(name) || isOwnName(name))) {
     throw new ProgramError(
       'the component is not a command: it does not export wasi:cli/run; build it with a main function, or as a wasi:http handler',
     );
@@ -171,23 +179,32 @@ export async function loadComponent(
   change: ModuleChange | undefined,
   known?: CompiledModule,
 ): Promise<ComponentProgram> {
-  const { needed, shims, components, parents, isAsync, exports, binaries } = failClearly(() => {
+  const {
+    needed,
+    shims,
+    own: all,
+    ...parts
+  } = failClearly(() => {
     const linked = linkComponent(binary);
     const passed = new Shims(linked.instances);
     const instances = linked.instances.filter((instance) => !passed.isIdle(instance));
     return { ...linked, shims: passed, needed: instances };
   });
+  const { components, parents, isAsync, exports, binaries } = parts;
   const handler =
     exports.get(`wasi:http/handler${P3}#handle`) ??
     exports.get('wasi:http/incoming-handler#handle');
   // Rust's programs for 0.3 also export the `run` of 0.2, which only panics.
   const run = handler ?? exports.get(`wasi:cli/run${P3}#run`) ?? exports.get('wasi:cli/run#run');
-  if (run === undefined) {
+  const isHandler = handler !== undefined;
+  // Nothing calls the other exports of a command.
+  const own = run === undefined ? all : { ...all, exports: new Map(), resources: new Map() };
+  if (run === undefined && own.exports.size === 0) {
     throw new ProgramError(
-      'the component is not a command: its wasi:cli/run has no function run; build it with a main function',
+      'the component is not a command: it has no function run in wasi:cli/run, and exports no other; build it with a main function',
     );
   }
-  const isHandler = handler !== undefined;
+  const needsPage = checkOwnInterfaces(own, isAsync, isHandler);
   const importsHttp = outlineOf(binary).imports.some(
     (name) => typeof name === 'string' && name.startsWith('wasi:http/'),
   );
@@ -212,10 +229,35 @@ export async function loadComponent(
   ]);
   return {
     ...{ kind: 'component', instances: needed, shims, components, run, firstProcess },
-    ...{ parents, isAsync, exports },
+    ...{ parents, isAsync, exports, own, needsPage },
     ...{ isHandler, importsHttp },
     modules: new Map(modules),
   };
+}
+
+/** @returns why only `spawn` can run the component; undefined if it has no interfaces of its own */
+function checkOwnInterfaces(
+  { imports, exports }: OwnInterfaces,
+  isAsync: boolean,
+  isHandler: boolean,
+): string | undefined {
+  const [first] = [...exports.keys(), ...imports.keys()];
+  if (first === undefined) return undefined;
+  const name = first.replace(/#.*/, '');
+  const has = `the program ${exports.size > 0 ? 'is no command, but exports' : 'imports'} ${name}`;
+  const compose = exports.size > 0 ? '' : ', or compose it with a component that exports it';
+  if (isAsync || isHandler) {
+    throw new ProgramError(
+      `${has}, and ${isAsync ? 'a component for WASI 0.3' : 'an HTTP handler'} cannot have interfaces of its own; build it as a ${exports.size > 0 ? 'library' : 'command'} for WASI 0.2${compose}`,
+    );
+  }
+  return `${has}, which only JavaScript can ${exports.size > 0 ? 'call' : 'supply'}; start it with spawn, without the option shared${compose}`;
+}
+
+/** @throws ProgramError if a program has interfaces of its own, for the places that have no page for them. */
+export function refuseOwnInterfaces(program: Program): void {
+  if (program.kind === 'component' && program.needsPage !== undefined)
+    throw new ProgramError(program.needsPage);
 }
 
 async function compileModule(

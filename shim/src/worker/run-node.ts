@@ -10,10 +10,11 @@ import { createClocks } from '../wasi/clocks.ts';
 import { runCommand, type Outcome } from '../wasi/command/run-command.ts';
 import type { Extension, WorldParts } from '../wasi/command/world.ts';
 import { createFilesystem } from '../wasi/filesystem.ts';
+import type { PageChannel } from '../wasi/interfaces/index.ts';
 import { loadLayer } from '../wasi/layers.ts';
 import type { Outside } from '../wasi/outside.ts';
 import type { NativeRunner } from '../wasi/processes/host.ts';
-import type { Program } from '../wasi/program.ts';
+import { refuseOwnInterfaces, type Program } from '../wasi/program.ts';
 import { createRandom } from '../wasi/random.ts';
 import { createSockets } from '../wasi/sockets.ts';
 import type { SteppedClock } from '../wasi/stepped-clock.ts';
@@ -37,6 +38,8 @@ export interface NodeParts {
   readonly cli: CliOptions;
   /** Signals for the program, and the state of its terminal. */
   readonly outside?: Outside;
+  /** Without it, a component with interfaces of its own is refused. */
+  readonly page?: PageChannel | undefined;
   /** The clocks of a server's program. */
   readonly clock?: SteppedClock | undefined;
   /** Written before the program starts: absolute guest path → contents. */
@@ -191,7 +194,7 @@ async function runProgram(
   world: WorldParts,
   parts: Pick<
     NodeParts,
-    'cli' | 'outside' | 'trace' | 'http' | 'direct' | 'clock' | 'runNative'
+    'cli' | 'outside' | 'trace' | 'http' | 'direct' | 'clock' | 'runNative' | 'page'
   > & {
     readonly stack: Stack;
     readonly signal: AbortSignal;
@@ -216,8 +219,15 @@ async function runProgram(
       'the option connect needs the option gateway, because this program does not use wasi:http',
     );
   }
+  let page;
+  if (parts.page === undefined) refuseOwnInterfaces(program);
+  else if (program.kind === 'component' && program.needsPage !== undefined)
+    page = await (
+      await loadLayer(stack.host, 'interfaces')
+    ).linkWithPage(program, parts.page, stack.host, signal);
   onstarted();
   return runCommand(stack.host, program, world, {
+    page,
     trace,
     extension,
     extensionFor,

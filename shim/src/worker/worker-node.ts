@@ -7,6 +7,7 @@ import type { Reach } from '../net/carrier/reach.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
 import { LoopbackServers } from '../net/loopback.ts';
 import { Stack } from '../net/stack.ts';
+import type { PageChannel } from '../wasi/interfaces/index.ts';
 import { loadLayer, locateLayers, type LayerUrls } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
 import { loadProgram, type Program } from '../wasi/program.ts';
@@ -96,6 +97,10 @@ export class WorkerNode {
   readonly #post: WorkerHost['post'] = (message, transfer) => {
     if (!this.#hasEnded) this.#shell.post(message, transfer);
   };
+  readonly #page: PageChannel = {
+    post: this.#post,
+    describe: (description) => this.#post({ type: 'interfaces', description }),
+  };
   readonly #halt = new AbortController();
   #isEnding = false;
   #hasEnded = false;
@@ -160,6 +165,12 @@ export class WorkerNode {
       case 'stdin':
         this.#stdin.push(message.bytes);
         break;
+      case 'call':
+      case 'return':
+      case 'throw':
+      case 'drop':
+        this.#page.onmessage?.(message);
+        break;
       case 'stdin-end':
         this.#stdin.end();
         break;
@@ -167,14 +178,18 @@ export class WorkerNode {
         if (this.#outside.catches(message.number))
           this.#post({ type: 'caught', number: message.number });
         this.#outside.signal(message.number);
+        void this.#page.catchUp?.();
         break;
       case 'kill':
         if (message.dropsData === true) this.#mounts?.destroyInMemory();
         this.#node.kill();
         break;
-      case 'halt':
-        this.#halt.abort(message.status);
+      case 'halt': {
+        const halt = (): void => this.#halt.abort(message.status);
+        if (this.#page.catchUp) void this.#page.catchUp().then(halt);
+        else halt();
         break;
+      }
       case 'ping':
         this.#post({ type: 'pong' });
         break;
@@ -231,10 +246,8 @@ export class WorkerNode {
     this.#post({ type: 'published', id, result });
   }
 
-  #prepare(
-    { program, node, files, syncsFiles, natsUrl, tunnel, relayed, server }: StartMessage,
-    signal: AbortSignal,
-  ): NodeParts {
+  #prepare(start: StartMessage, signal: AbortSignal): NodeParts {
+    const { program, node, files, syncsFiles, natsUrl, tunnel, relayed, server } = start;
     const host = this.#host;
     signal.addEventListener('abort', () => {
       this.#locks.releaseAll();
@@ -301,7 +314,9 @@ export class WorkerNode {
         clock: host,
         write: (line) => this.#post({ type: 'trace', line }),
       },
-      ...(server?.replaceable && { ...server.replaceable, halt: this.#halt.signal }),
+      ...server?.replaceable,
+      halt: this.#halt.signal,
+      page: start.takesInterfaces === true ? this.#page : undefined,
       files,
       syncsFiles,
       outputs: node.outputs,

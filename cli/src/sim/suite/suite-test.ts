@@ -1,6 +1,6 @@
 /** `backtab sim --test`: a program as its runner, such as CTest, means it to run and be judged. */
 import { hash } from 'node:crypto';
-import { readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { RunResult, SimEvent, SimulationOptions } from '../../../../shim/src/sim/index.ts';
 import { hasFailed, isSkipped, type RunRequest } from '../../../../shim/src/tool.ts';
@@ -86,9 +86,26 @@ export class SuiteTest {
       nodes: nodes.map((node) => ({
         ...{ ...node, argv0: this.#argv0, cwd: process.cwd() },
         env: { ...this.#environment(), ...node.env },
-        files: { [join(process.cwd(), '/')]: '', ...files, ...node.files },
+        files: {
+          [join(process.cwd(), '/')]: '',
+          ...files,
+          ...Object.fromEntries(this.#withRelativePaths(Object.entries(node.files ?? {}))),
+        },
+        mounts: this.#withRelativePaths(
+          (node.mounts ?? []).map((mount) => [mount.path, mount] as const),
+        ).flatMap(([path, mount]) =>
+          path === mount.path || mount.archive !== undefined ? [{ ...mount, path }] : [],
+        ),
       })),
     };
+  }
+
+  /** Rust's tests of 0.2.0 started in `/`, and so found the given files and archives by relative paths too. */
+  #withRelativePaths<Item>(given: (readonly [string, Item])[]): (readonly [string, Item])[] {
+    const copies = (this.isOfCargo ? given : [])
+      .filter(([path]) => !path.startsWith(join(process.cwd(), '/')))
+      .map(([path, item]) => [join(process.cwd(), path), item] as const);
+    return [...copies.filter(([path]) => !existsSync(path)), ...given];
   }
 
   /** Returns whether a run looks for files of this machine that were not known. */

@@ -7,10 +7,12 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { TestServers } from '../configuration.ts';
 import { GUARD_SWITCH, RULES_VARIABLE, type SocketRules } from '../socket-rules.ts';
+import { isForeign } from '../../common/package-name.ts';
+import { readVariables } from '../own-variables.ts';
 import { families, partsOf, type Family } from '../variables/families.ts';
 import { ownServersOf } from '../variables/own-servers.ts';
 import { readSettings } from '../variables/settings.ts';
-import { NO_SERVICE, readTemplates, variablesOf, type Target } from '../variables/variables.ts';
+import { NO_SERVICE, variablesOf, type Target } from '../variables/variables.ts';
 
 /** Those of the dead end, by protocol. */
 export type Ports = Readonly<Record<Family['scheme'] | 'http', number>>;
@@ -25,12 +27,12 @@ export const REPLACED = 'BACKTAB_TEST_REPLACED';
 export function guardedOf(servers: TestServers): Guarded[] {
   return Object.entries(servers).map(([name, options]) => ({
     name,
-    variables: readTemplates(Reflect.get(Object(options), 'variables'), ['servers', name]),
+    variables: readVariables(name, Reflect.get(Object(options), 'variables')),
   }));
 }
 
 /** Whether a server is the user's own module, which may set the variables of any family. */
-export const isOwnModule = ({ name }: Guarded): boolean => /^(?!@backtab\/).*\//.test(name);
+export const isOwnModule = ({ name }: Guarded): boolean => isForeign(name);
 
 /** Whether a project has opted out. */
 export const isGuardOff = (env: object): boolean => Reflect.get(env, GUARD_SWITCH) === 'off';

@@ -1,9 +1,11 @@
 /** Applies the migrations to new servers, once for as long as their files do not change. */
 import { join } from 'node:path';
+import { limitServers } from '../../nodejs/threads.ts';
 import { handoverOf } from '../../server/handover.ts';
 import { messageOf } from '../../thrown.ts';
 import type { Configuration, ServerPlan } from '../configuration.ts';
 import { importServer } from '../../stack/packages.ts';
+import { withOwnVariables } from '../own-variables.ts';
 import { fingerprintOf, projectFingerprint } from './fingerprint.ts';
 import { runMigrate } from './migrate-step.ts';
 import { Template, type Start } from './template.ts';
@@ -64,8 +66,10 @@ async function migrate(
   { root, servers: plans }: Configuration,
   directory: string,
 ): Promise<Template[]> {
-  const starting = plans.map(async (plan) => {
-    const { module } = await importServer(plan.name, join(root, 'package.json'));
+  limitServers();
+  const starting = plans.map(async (given) => {
+    const { module } = await importServer(given.name, join(root, 'package.json'));
+    const plan = withOwnVariables(given, module);
     // cast: the package checks the options, and has the members of all servers.
     const start = module.start.bind(module) as unknown as Start;
     return { plan, start, server: await named(plan, start(plan.options)) };

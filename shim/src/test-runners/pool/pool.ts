@@ -117,9 +117,9 @@ export class Pool {
   }
 
   #describe(taken: readonly Seat[]): Lease {
-    const { root, servers: plans } = this.#configuration;
+    const { root } = this.#configuration;
     const servers = taken.map(({ description }) => description);
-    const targets = servers.map((each, index) => ({ ...each, variables: plans[index]?.variables }));
+    const targets = taken.map(({ description, variables }) => ({ ...description, variables }));
     const quiet = taken
       .filter(({ description: { env } }) => 'DATABASE_URL' in env || 'REDIS_URL' in env)
       .map(({ description: { env, port }, counter }) => ({

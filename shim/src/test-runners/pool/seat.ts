@@ -17,6 +17,8 @@ export class Seat {
   readonly counter: string;
   readonly #advisor: Advisor;
   #hasLatency = false;
+  /** The option of that name. */
+  readonly variables: Template['plan']['variables'];
   #template: Template;
   /** What the file's tests begin with. */
   #wanted: Template;
@@ -34,6 +36,7 @@ export class Seat {
       Symbol.for('backtab.client.1'),
     ) as ServerDescription['client'];
     this.description = { name: template.plan.name, host, port, url, env, methods, client };
+    this.variables = template.plan.variables;
     this.counter = join(directory, `resets-${port}`);
     appendFileSync(this.counter, '');
     this.#advisor = new Advisor(template.plan);

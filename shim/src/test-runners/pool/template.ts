@@ -1,3 +1,4 @@
+import { limitServers } from '../../nodejs/threads.ts';
 import { withoutHandover } from '../../server/handover.ts';
 import type { Server, Snapshot } from '../../server/index.ts';
 import type { ServerPlan } from '../configuration.ts';
@@ -39,6 +40,7 @@ export class Template {
 
   /** Starts a copy. @param publish - The option of `start`. */
   copy(publish: object | false): Promise<Server> {
+    limitServers();
     // The snapshot has the data that these supply. Nodes in one network would tell each other of every start.
     const given = Object.entries(this.plan.options).filter(
       ([key]) => !['init', 'files'].includes(key),

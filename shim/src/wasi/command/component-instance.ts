@@ -1,13 +1,19 @@
 import { attachBacktraces } from '../../abi/backtraces.ts';
 import { Representation, type CoreValue, type Side } from '../../abi/canonical.ts';
 import { coreType, makeComponentCall } from '../../abi/component-call.ts';
-import type { GuestResource, ResourceType } from '../../abi/component-types.ts';
+import type {
+  FunctionType,
+  GuestResource,
+  HostResource,
+  ResourceType,
+} from '../../abi/component-types.ts';
 import { CoreInstances, type OptionsUse } from '../../abi/core-instances.ts';
 import { DONE, Guest, type WaitingCall } from '../../abi/guest.ts';
 import type { GuestMemory } from '../../abi/guest-memory.ts';
 import { HandleTable } from '../../abi/handles.ts';
 import {
   importOf,
+  noOptions,
   type CanonicalOptions,
   type CoreDefinition,
   type LiftedFunction,
@@ -17,7 +23,7 @@ import { SharedHandleTable } from '../../abi/shared-handles.ts';
 import { ENDED, type Suspensions } from '../../abi/suspensions.ts';
 import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
-import { endingProgram, type SuspendingFunction } from '../../abi/thread-context.ts';
+import { endingProgram, MAIN, type SuspendingFunction } from '../../abi/thread-context.ts';
 import { Threads } from '../../abi/threads.ts';
 import { Turns } from '../../abi/turns.ts';
 import { valueType } from '../../abi/wasm-encoder.ts';
@@ -40,6 +46,16 @@ export interface ComponentHost {
   trap(error: unknown, thread?: string): void;
   /** Takes each instance of a core module before any of its code runs. */
   instantiated(instance: CoreInstance): void;
+  /** Present if the component has interfaces of its own. */
+  readonly page?: Page | undefined;
+}
+
+/** The other side of a component's own interfaces. */
+export interface Page {
+  lowerImport(name: string, type: FunctionType, side: Side, guest: Guest): Lower;
+  lowerDrop(resource: HostResource, side: Side, guest: Guest): Lower;
+  /** Calls a library's exports for the page, until one throws. */
+  serve(component: ComponentInstance): Promise<never>;
 }
 
 /** A call to another component. */
@@ -64,6 +80,8 @@ export class ComponentInstance {
   readonly #threads: readonly Threads[];
   /** What threads call the calls between components. */
   readonly #callNames: ReadonlyMap<ComponentCall, string>;
+  /** What lets a library's kernels write back their mappings, and take their signals. */
+  readonly betweenCalls: WaitingFunction[] = [];
 
   constructor(program: ComponentProgram, host: ComponentHost) {
     this.#program = program;
@@ -77,7 +95,7 @@ export class ComponentInstance {
       instance.module.imports.map(({ module, name }) => this.#imported(instance, module, name)),
     );
     const calls = imports.flatMap((definition) => (definition.kind === 'call' ? [definition] : []));
-    const Table = calls.length > 0 ? SharedHandleTable : HandleTable;
+    const Table = calls.length > 0 || host.page ? SharedHandleTable : HandleTable;
     this.guests = Array.from(
       { length: program.components },
       () => new Guest(new Table(resourceKinds), host.suspensions),
@@ -87,6 +105,7 @@ export class ComponentInstance {
       if ('options' in definition) this.#core.declare(definition);
     }
     for (const { callee } of calls) this.#core.declare(callee);
+    for (const exported of program.own.exports.values()) this.#core.declare(exported);
     this.#callNames = new Map(calls.map((call, index) => [call, `call ${index}`]));
     const hasThreads = imports.some(({ kind }) => kind === 'thread');
     this.#threads = hasThreads
@@ -103,6 +122,11 @@ export class ComponentInstance {
   get threadName(): string | undefined {
     const threads = this.#threads.find(({ current }) => current !== 0);
     return threads?.nameOf(threads.current);
+  }
+
+  /** Whether a thread other than the main one is running. */
+  get isOnOtherThread(): boolean {
+    return this.#threads.some(({ current }) => current > MAIN);
   }
 
   /** Ends the program because of what was thrown, unless it has ended: then it does not matter. */
@@ -124,6 +148,9 @@ export class ComponentInstance {
       attachHoles(instantiated.exports, this.#guest(instance.component).handles);
       this.#core.attachMemories();
       this.#host.instantiated(instantiated);
+      const catchUp = instantiated.exports['backtab:between-calls'];
+      if (typeof catchUp === 'function')
+        this.betweenCalls.push(this.#whenWaiting(catchUp, instance.component));
       const start = this.#core.startOf(instance);
       if (start !== undefined)
         this.#initializers.push(this.#whenWaiting(start, instance.component));
@@ -139,13 +166,14 @@ export class ComponentInstance {
   }
 
   /**
-   * Instantiates and initializes a command.
+   * Instantiates and initializes a command or a library.
    *
-   * @returns the function that is `wasi:cli/run`.
+   * @returns the function that is `wasi:cli/run`, or that serves the library's page.
    */
   async start(): Promise<WaitingFunction> {
     await this.instantiate();
     await this.initialize();
+    if (this.#program.run === undefined) return async () => await this.#host.page?.serve(this);
     const { core, component } = this.#program.run;
     const run = this.#core.function(core);
     const ending =
@@ -158,6 +186,18 @@ export class ComponentInstance {
     await this.#whenWaiting(this.#core.function(core), component)(...handles);
     if (options.postReturn)
       await this.#whenWaiting(this.#core.function(options.postReturn), component)();
+  }
+
+  /** What it takes to call an export with any values. */
+  entrancesOf({ core, component, options }: LiftedFunction): {
+    side: Side;
+    call: WaitingFunction;
+    postReturn: WaitingFunction | undefined;
+  } {
+    const enter = (fn: CoreDefinition): WaitingFunction =>
+      this.#whenWaiting(this.#core.function(fn), component);
+    const postReturn = options.postReturn && enter(options.postReturn);
+    return { side: this.#side(component, options), call: enter(core), postReturn };
   }
 
   #makeThreads(guest: Guest, component: number): Threads {
@@ -236,6 +276,12 @@ export class ComponentInstance {
     definition: Exclude<CoreDefinition, { kind: 'export' | 'call' }>,
     importName: string,
   ): [label: string, lower: Lower] {
+    const { page } = this.#host;
+    if (page && definition.kind === 'host' && this.#program.own.imports.has(definition.name)) {
+      const { name, type, component, options } = definition;
+      const side = this.#side(component, options);
+      return [name, page.lowerImport(name, type, side, this.#guest(component))];
+    }
     if (definition.kind === 'host') {
       const lower = this.#lowersOf(definition).get(definition.name);
       if (lower !== undefined) return [definition.name, lower];
@@ -256,8 +302,11 @@ export class ComponentInstance {
       return [label, this.#lowerResource(kind, resource, component)];
     }
     const suffix = `#[resource-drop]${resource.name}`;
-    const options = { memory: undefined, realloc: undefined, postReturn: undefined };
-    const lowers = this.#lowersOf({ component, options: { ...options, encoding: undefined } });
+    if (page && resource.id !== undefined) {
+      const side = this.#side(component, noOptions);
+      return [suffix, page.lowerDrop(resource, side, this.#guest(component))];
+    }
+    const lowers = this.#lowersOf({ component, options: noOptions });
     for (const [name, lower] of lowers) if (name.endsWith(suffix)) return [name, lower];
     throw new ProgramError(
       `the program imports ${importName}, which WASI 0.2 does not have; rebuild it without that import`,
@@ -425,8 +474,9 @@ function codesOf({ callee }: ComponentCall): Pick<SuspendingFunction, 'params' |
   };
 }
 
-/** The number of a resource type in handle tables: after the host's come those of components. */
+/** The number of a resource type in handle tables: after WASI's come those of components and the page. */
 function kindOf(resource: ResourceType): number {
-  if (resource.kind === 'guest') return resourceKinds.length + resource.id;
-  return resourceKinds.indexOf(resource.name);
+  if (resource.kind === 'host' && resource.id === undefined)
+    return resourceKinds.indexOf(resource.name);
+  return resourceKinds.length + (resource.id ?? 0);
 }

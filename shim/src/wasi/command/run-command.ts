@@ -9,7 +9,7 @@ import { reportTrap } from '../../abi/trap-report.ts';
 import { lowerAll } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
 import type { Host } from '../../host/host.ts';
-import { ComponentInstance } from './component-instance.ts';
+import { ComponentInstance, type Page } from './component-instance.ts';
 import { PROC_EXIT } from '../imports.ts';
 import { loadLayer } from '../layers.ts';
 import type { Outside } from '../outside.ts';
@@ -45,6 +45,8 @@ export interface RunOptions {
   /** Shows each call; costs nothing when left out. */
   readonly trace?: Trace | undefined;
   readonly extension?: Extension | undefined;
+  /** A component with interfaces of its own needs one. */
+  readonly page?: Page | undefined;
   /** Learns which signals a program with processes catches. */
   readonly outside?: Outside | undefined;
   /** Kills the program: none of its code runs after the abort. */
@@ -175,6 +177,7 @@ class Run {
     const processes = program.firstProcess && this.#hostProcesses(program.firstProcess);
     const component = new ComponentInstance(program, {
       suspensions: this.#suspensions,
+      page: this.#options.page,
       lower: (guest, memory) =>
         new Map([
           ...lowerAll(guest, memory, this.#world),

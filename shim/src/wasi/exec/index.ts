@@ -11,7 +11,7 @@ import { createClocks } from '../clocks.ts';
 import { FilesystemError } from '../filesystem/error.ts';
 import type { CommandNode, NativeRunner } from '../processes/host.ts';
 import type { Image } from '../processes/image.ts';
-import { loadProgram, ProgramError, type Program } from '../program.ts';
+import { loadProgram, ProgramError, refuseOwnInterfaces, type Program } from '../program.ts';
 import { KernelDescriptor } from './descriptor.ts';
 import { nativeProcess } from './native-process.ts';
 import { checked, Input, OpenFile, Output } from './open-file.ts';
@@ -33,6 +33,7 @@ export async function loadCommand(
   let program: Program;
   try {
     program = await loadProgram(node.host, file, withJoinedPaths);
+    refuseOwnInterfaces(program);
   } catch (error) {
     if (error instanceof ProgramError) return undefined;
     throw error;

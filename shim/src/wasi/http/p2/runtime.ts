@@ -20,7 +20,8 @@ export class ComponentRuntime implements Runtime {
 
   constructor(program: ComponentProgram, host: RuntimeHost) {
     this.#host = host;
-    this.#handler = program.run;
+    // cast: a handler has that function.
+    this.#handler = program.run as LiftedFunction;
     this.#component = new ComponentInstance(program, {
       suspensions: host.suspensions,
       lower: (guest, memory) => host.lower(guest, memory),

@@ -1,0 +1,175 @@
+/** Values and types agree with those of jco's own output. */
+import assert from 'node:assert/strict';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { transpileBytes } from '@bytecodealliance/jco-transpile';
+import { flatten } from '../../../shim/src/abi/canonical.ts';
+import { coreType } from '../../../shim/src/abi/component-call.ts';
+import { linkComponent } from '../../../shim/src/abi/link.ts';
+import { testSeeds } from '../../support/random.ts';
+import { root, run } from '../../support/sdk.ts';
+import { roundsSetting } from '../../support/settings.ts';
+import { RandomTypes } from './random-types.ts';
+import { component, directory, libraryWit, start } from './support.ts';
+
+async function transpile(program: Uint8Array, name: string): Promise<Record<string, Uint8Array>> {
+  const { files } = await transpileBytes(program, { name, instantiation: 'sync' });
+  for (const [path, bytes] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), bytes);
+  }
+  return files;
+}
+
+writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
+
+/**
+ * Each export `pass` hands its core arguments to the import of that name, and returns the result. `put` keeps a
+ * list and `get` returns it, so that one host can read what the other has written into `memory`.
+ */
+async function echoing(definitions: string[], signatures: string[][]): Promise<Uint8Array> {
+  const each = (line: (i: number, types: string[]) => string): string =>
+    signatures.map((types, i) => line(i, types)).join('\n');
+  const passes = each((i, [result, ...params]) => {
+    return `pass${i}: func(${params.map((type, n) => `p${n}: ${type}`).join()}) -> ${result};`;
+  });
+  const lists = each(
+    (i, [type]) => `put${i}: func(v: list<${type}>); get${i}: func() -> list<${type}>;`,
+  );
+  const wit = `package test:mine;
+    interface page { ${definitions.join('\n')} ${passes} }
+    interface api { ${definitions.join('\n')} ${passes} ${lists}
+      memory: func() -> list<u8>; load: func(bytes: list<u8>); }
+    world w { import page; export api; }`;
+  const { imports } = linkComponent(new Uint8Array(await component(wit))).own;
+  const typeOf = (i: number) => imports.get(`test:mine/page#pass${i}`) ?? assert.fail();
+  const declarations = each((i) => {
+    const { params, results } = coreType(typeOf(i));
+    return `(import "test:mine/page" "pass${i}" (func $pass${i} (param ${params.join(' ')}) (result ${results.join(' ')})))`;
+  });
+  const functions = each((i) => {
+    const { params: all, results } = coreType(typeOf(i));
+    const isInMemory = flatten(typeOf(i).result ?? assert.fail()).length > 1;
+    const params = isInMemory ? all.slice(0, -1) : all;
+    const area = isInMemory ? 'i32.const 64' : '';
+    return `(func (export "test:mine/api#pass${i}") (param ${params.join(' ')}) (result ${results[0] ?? 'i32'})
+        ${params.map((_, n) => `local.get ${n}`).join(' ')} ${area} call $pass${i} ${area})
+      (export "test:mine/api#put${i}" (func $put)) (export "test:mine/api#get${i}" (func $get))`;
+  });
+  return component(
+    wit,
+    `(module ${declarations} (memory (export "memory") 512)
+      (global $top (mut i32) (i32.const 8192))
+      (func (export "cabi_realloc") (param $old i32) (param $had i32) (param i32) (param $size i32) (result i32)
+        (memory.copy (global.get $top) (local.get $old) (local.get $had))
+        (global.get $top)
+        (global.set $top (i32.and (i32.add (global.get $top) (i32.add (local.get $size) (i32.const 7))) (i32.const -8))))
+      (func $put (param i32 i32) (i32.store (i32.const 8) (local.get 0)) (i32.store (i32.const 12) (local.get 1)))
+      (func $get (result i32) i32.const 8)
+      (func (export "test:mine/api#memory") (result i32)
+        (i32.store (i32.const 16) (i32.const 0)) (i32.store (i32.const 20) (global.get $top))
+        (global.set $top (i32.const 8192)) i32.const 16)
+      (func (export "test:mine/api#load") (param i32 i32)
+        (memory.copy (i32.const 0) (local.get 0) (local.get 1)) (global.set $top (i32.const 8192)))
+      ${functions})`,
+  );
+}
+
+/** A result at the top is returned or thrown. */
+async function outcomeOf(call: () => unknown): Promise<unknown> {
+  try {
+    return { returned: await call() };
+  } catch (error) {
+    // jco throws some payloads as they are.
+    if (!(error instanceof Error)) return { thrown: error };
+    if (!('payload' in error)) throw error;
+    return { thrown: error.payload };
+  }
+}
+
+for (const seed of testSeeds(roundsSetting(2, 20))) {
+  test(`random values of random types pass as they do through jco, seed ${seed}`, async (t) => {
+    const random = new RandomTypes(seed);
+    const signatures = Array.from({ length: 30 }, () =>
+      Array.from({ length: 1 + random.below(4) }, () => random.type()),
+    );
+    const wits = signatures.map((types) => types.map(({ wit }) => wit));
+    const program = await echoing(random.definitions, wits);
+    let [received, answer]: unknown[] = [];
+    let isForJco = false;
+    const importOf =
+      ([result = '']: string[]) =>
+      (...args: unknown[]): unknown => {
+        received = args;
+        if (!result.startsWith('result')) return answer;
+        const { tag, val } = answer as { tag: string; val: unknown };
+        // jco would take an inner result for the outer one.
+        if (isForJco) return answer;
+        if (tag === 'ok') return val;
+        throw Object.assign(new Error('expected'), { payload: val });
+      };
+    const page = Object.fromEntries(wits.map((types, i) => [`pass${i}`, importOf(types)]));
+    const imports = { 'test:mine/page': page };
+    const files = await transpile(program, `seed${seed}`);
+    const { instantiate } = await import(join(directory, `seed${seed}.js`));
+    const theirs = instantiate(
+      (path: string) => new WebAssembly.Module(files[path] as never),
+      imports,
+    ).api;
+    const { api: ours } = await start(t, { program, imports }).exports;
+    assert.deepEqual(Object.keys(ours).sort(), Object.keys(theirs).sort());
+
+    for (const [i, [result, ...params]] of signatures.entries()) {
+      const what = wits[i]?.join(' ') ?? '';
+      for (let round = 0; round < 5; round++) {
+        const args = params.map((param) => param.value());
+        answer = result?.value();
+        isForJco = true;
+        const expected = [await outcomeOf(() => theirs[`pass${i}`](...args)), received];
+        isForJco = false;
+        const actual = [await outcomeOf(() => ours[`pass${i}`](...args)), received];
+        assert.deepEqual(actual, expected, what);
+        assert.deepEqual(received, args, what);
+      }
+      const list = Array.from({ length: 3 }, () => result?.value());
+      for (const [from, to] of [
+        [ours, theirs],
+        [theirs, ours],
+      ]) {
+        await from[`put${i}`](list);
+        await to.load(await from.memory());
+        assert.deepEqual(Array.from(await to[`get${i}`]()), list, what);
+      }
+    }
+  });
+}
+
+test("Remote makes jco's declarations those of node.exports", async () => {
+  await transpile(await component(libraryWit.replace('then: func', 'size: func')), 'library');
+  mkdirSync(join(directory, 'node_modules'));
+  symlinkSync(root, join(directory, 'node_modules/backtab'));
+  const source = `import { spawn, type Node, type Remote } from 'backtab';
+    import type { Root } from './library.js';
+    import type * as Api from './interfaces/test-mine-api.js';
+    const node = spawn<Root>({ program: 'library.wasm' });
+    export const plain: Node = node;
+    const { api } = await node.exports;
+    export const same: Remote<typeof Api> = api;
+    using journal = await new api.Journal('/log');
+    export const position: Promise<number> = journal.append('text', true);
+    export const done: Promise<void> = api.close(await api.Journal.create(), journal);
+    export const text: Promise<string> = api.readLabel({ text: () => 'plain' });
+    export const later: Promise<string> = api.readLabel({ text: async () => 'async' });
+    // @ts-expect-error
+    api.relay(5);
+    // @ts-expect-error
+    api.close(api.Journal.create(), journal);
+    // @ts-expect-error
+    export const count: number = api.liveJournals();`;
+  writeFileSync(join(directory, 'page.ts'), source);
+  const options = '--noEmit --strict --skipLibCheck --module nodenext --target esnext page.ts';
+  const tsc = [join(root, 'node_modules/typescript/bin/tsc'), ...options.split(' ')];
+  const { status, stdout } = await run(process.execPath, tsc, { cwd: directory });
+  assert.deepEqual([status, stdout], [0, '']);
+});
