@@ -1,6 +1,7 @@
 # make          set up and build everything
 # make demo     build and show the main job (HEADLESS=1: without a display)
 # make first    build the package of PostgreSQL, and run the README's example of it
+# make raft-component  build and serve examples/raft-component; PORT=7378
 # make site     put the demo and the docs into build/site as static files, for any web server
 # make test     set up, build, test each capability; SUITE=unit: one tier of tests/tiers.ts, a folder or a file;
 #               LONG=1: with those of test-more, and all that takes long
@@ -135,6 +136,12 @@ demo:
 	@$(MAKE) --no-print-directory -j 2 pages wasm components=demo duration='a quarter of a minute' \
 	  targets='--target kv-programs'
 	@$(node) site/demo.ts
+
+.PHONY: raft-component
+raft-component: components := npm toolchain
+raft-component: targets := --target raft-node
+raft-component: typescript wasm
+	@$(node) examples/raft-component/serve.ts
 
 site: components := demo
 site: targets := --target kv-server kv-client raftd file-server raftlog witness simulate

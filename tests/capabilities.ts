@@ -15,6 +15,7 @@ export const capabilities: Record<string, string> = {
   'WASI 0.1, 0.2 and 0.3': 'shim/src/wasi/{filesystem,sockets,p1/p1,p3/command,http/serve}',
   'The compiler and the build wrappers': 'sdk/tests/{driver,cross,handlers,standard-library}',
   'Mappings, signals and modules': 'sdk/tests/{mappings,outside-signals,dlopen}',
+  "A component's own interfaces": 'tests/languages/interfaces/library',
   Sanitizers: 'sanitizers',
   Rust: 'examples/rust/journal',
   Go: 'tests/languages/go/server',

@@ -116,6 +116,8 @@ export const tiers: Record<string, Part[]> = {
     ),
     node('mixed-raft', 'tests/network/machines/raft', { long, setup: ['node-20'] }),
     ...withLong(node('examples', 'examples/!(rust|stack)/*'), 'examples/raft/cluster'),
+    node('examples-firefox', 'examples/raft-component/*', { env: firefox, seconds: 30 }),
+    node('interfaces', 'tests/languages/interfaces/*', { needs, seconds: 10 }),
     node('examples', 'examples/stack/*', { ports: variants(1, ['redis', 'nginx']), seconds: 40 }),
     ...withLong(
       node('sim', 'tests/sim/*', { seconds: 10 }),
