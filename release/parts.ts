@@ -104,6 +104,7 @@ const withCompilers = (...setup: string[]): Partial<NodePart> => ({
 const pageSettings: Record<string, Partial<NodePart>> = {
   'README.md': withCompilers('rust', 'go'),
   'docs/guide/rust.md': { ...withCompilers('rust'), needs },
+  'docs/guide/interfaces.md': { ...withCompilers('rust'), needs },
   'docs/guide/go.md': { ...withCompilers('go'), needs },
   'docs/guide/gallery.md': { releaseOnly, needs, ports: galleryPorts, package: 'gallery' },
   'docs/guide/confirm-on-linux.md': { setup: ['strace'] },
@@ -156,6 +157,20 @@ const otherNodes = ['24', '26']
     }));
   });
 
+const frozen = (name: string, more: Partial<NodePart>): NodePart =>
+  node('compatibility', 'tests/compatibility/programs', { env: { BACKTAB_NEEDS: name }, ...more });
+const compatibility = [
+  node('compatibility', 'tests/compatibility/!(back|programs)', { needs, ofCheckout: true }),
+  // The headless shell has no back/forward cache.
+  node('compatibility', 'tests/compatibility/back', {
+    env: { BACKTAB_CHROMIUM: process.env['BACKTAB_CHROMIUM'] ?? '' },
+  }),
+  node('compatibility', 'tests/compatibility/programs', { ofCheckout: true, seconds: 60 }),
+  frozen('redis', { needs, ports: ['redis'] }),
+  frozen('postgres-18', { releaseOnly, needs, ports: ['postgres-18'] }),
+  frozen('rust', { long, needs, ...withCompilers('rust') }),
+];
+
 const sdk = { long, needs, ports: ['zlib'], package: 'sdk' };
 
 export const packageParts: Part[] = [
@@ -173,6 +188,7 @@ export const packageParts: Part[] = [
     ...{ cores: 2, seconds: 700 },
     ports: ['libuv', 'openssl', 'zlib'],
   }),
+  ...compatibility,
   ...probes,
   ...upstreamParts,
   guide,

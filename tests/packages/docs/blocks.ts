@@ -16,8 +16,7 @@ export interface Block {
 const fenced = /^```(\S*)(?: +(\S+))?\n(.*?)^```$/gms;
 
 /** The fenced blocks of a page, in order. */
-export function blocksOf(page: string): Block[] {
-  const markdown = readFileSync(page, 'utf8');
+export function blocksOf(page: string, markdown = readFileSync(page, 'utf8')): Block[] {
   return [...markdown.matchAll(fenced)].map(
     ({ index, 1: language = '', 2: file, 3: text = '' }) => ({
       page,

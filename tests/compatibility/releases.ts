@@ -1,0 +1,5 @@
+/** The commit of each release whose programs and surface are frozen. */
+export const frozenReleases: Readonly<Record<string, string>> = {
+  '0.2.0': '8d9be2d',
+  '0.3.0': 'e8b1e9a',
+};
