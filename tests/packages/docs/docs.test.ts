@@ -79,15 +79,26 @@ test('pages for users name releases by version, not by commit', () => {
   assert.deepEqual(commits, []);
 });
 
-test('a release in the changelog has its breaking changes, and then at most fifteen entries', () => {
+test('a release in the changelog says how to upgrade, and then has at most fifteen entries', () => {
   const releases = readFileSync('CHANGELOG.md', 'utf8').split(/^## /m).slice(1);
   assert.notEqual(releases.length, 0);
   for (const release of releases) {
-    assert.match(release, /^\S+\n\n### Breaking changes and upgrading\n\n[^#]/);
+    assert.match(release, /^\S+\n\n### Upgrading\n\n[^#]/);
     const [version = '', , ...groups] = release.split(/\n+### .*\n+/);
     const entries = groups.flatMap((group) => group.trim().split(/\n+(?=- )/));
     assert(entries.length <= 15, `${version} has ${entries.length} entries: merge or drop some`);
     // A headline, and one paragraph.
     for (const entry of entries) assert.match(entry, /^- \*\*.+\*\*\n\n {2}\S.*$/);
   }
+});
+
+test('an upgrade brings only corrections, closed hazards and the four listed exceptions', () => {
+  const changelog = readFileSync('CHANGELOG.md', 'utf8');
+  assert.doesNotMatch(changelog, /breaking change/i);
+  const sections = changelog.split(/^#+ /m).filter((text) => text.startsWith('Upgrading\n'));
+  const entries = sections.flatMap((text) => text.match(/^- .*/gm) ?? []);
+  const others = entries.filter((entry) => !/^- \*\*(Corrected|Closed hazard):\*\* /.test(entry));
+  for (const entry of others)
+    assert.match(entry, /^- \*\*Exception:\*\* .*stability\.md#exceptions/);
+  assert.equal(others.length, 4);
 });

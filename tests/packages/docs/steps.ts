@@ -4,6 +4,7 @@ import type { Steps } from './steps/common.ts';
 import { examples } from './steps/examples.ts';
 import { findABug } from './steps/find-a-bug.ts';
 import { httpHandlers } from './steps/http-handlers.ts';
+import { interfaces } from './steps/interfaces.ts';
 import { internals } from './steps/internals.ts';
 import { languages } from './steps/languages.ts';
 import { machines } from './steps/machines.ts';
@@ -18,6 +19,7 @@ export const steps: Steps = {
   ...examples,
   ...findABug,
   ...httpHandlers,
+  ...interfaces,
   ...internals,
   ...languages,
   ...machines,
