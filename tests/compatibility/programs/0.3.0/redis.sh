@@ -8,5 +8,5 @@ node durable.ts
 ./backtab with redis 'variables.CACHE_PORT={port}' -- sh -c '[ "${REDIS_URL##*:}" = "$CACHE_PORT" ] && echo same port'
 node --input-type=module -e "import { start } from '@backtab/redis';
   await using server = await start();
-  await server.command(['SET', 'a', 'b']);
-  console.log(await server.command(['GET', 'a']));"
+  await server.command('SET', 'a', 'b');
+  console.log(await server.command('GET', 'a'));"
