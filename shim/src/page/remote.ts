@@ -34,6 +34,11 @@ export type Remote<World, Own = Instances<World>> = unknown extends World
 // oxlint-disable-next-line typescript/no-explicit-any -- only the component knows them
 type Untyped = any;
 
+/** `Disposable`, if the project's libraries have it. */
+type Disposing = SymbolConstructor extends { readonly dispose: infer Key extends symbol }
+  ? Record<Key, () => void>
+  : unknown;
+
 /** A list of parameters. */
 type Arguments<Args extends unknown[], Own> = { [Index in keyof Args]: Passed<Args[Index], Own> };
 
@@ -64,5 +69,5 @@ type Passed<Type, Own> = Type extends
   : Type extends (...args: infer Args) => infer Result
     ? (...args: Args) => Result | Promise<Result>
     : true extends IsOneOf<Type, Own>
-      ? Members<Type, Own> & Disposable
+      ? Members<Type, Own> & Disposing
       : { [Key in keyof Type]: Passed<Type[Key], Own> };
