@@ -163,7 +163,8 @@ API("start-thread") void StartThread() {
 API("store") void Store(char* bytes, size_t size) {
   static void* const mapping = [&] {
     const int file = open("/mapped", O_RDWR | O_CREAT, 0600);
-    return ftruncate(file, size) ? nullptr : mmap(nullptr, size, PROT_WRITE, MAP_SHARED, file, 0);
+    if (ftruncate(file, static_cast<off_t>(size)) != 0) std::abort();
+    return mmap(nullptr, size, PROT_WRITE, MAP_SHARED, file, 0);
   }();
   std::memcpy(mapping, Take({bytes, size}).data(), size);
 }

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2028
 cat >queue.ts <<'END'
 import { defineServer, read, type ServerOptions } from 'backtab/server';
 interface Options extends ServerOptions {

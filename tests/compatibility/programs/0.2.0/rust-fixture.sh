@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2028
 # needs: rust
 mkdir -p crate/src
 cd crate || exit
