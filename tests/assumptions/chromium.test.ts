@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { FILE_THRESHOLD } from '../../shim/src/disk/store/indexeddb/store.ts';
 import { assumption } from '../support/assumption.ts';
 import { KillableBrowser } from '../support/killable-browser.ts';
+import { usesSqlite } from '../support/profile.ts';
 import { longOnly } from '../support/settings.ts';
 import { createFile, putValue } from './storage.ts';
 
@@ -15,12 +16,26 @@ const page = await browser.open();
 
 const files = (pattern: string): string[] => globSync(`${browser.profile}/Default/${pattern}`);
 const logs = (): string[] => files('IndexedDB/*.leveldb/*.log');
+const onLevelDb = { skip: usesSqlite && 'SQLite has neither a threshold nor a shared log' };
+
+test(
+  assumption(
+    "a profile's folders tell which store Chromium uses",
+    'cli/src/browser/host/indexeddb-backend.ts',
+  ),
+  async () => {
+    await putValue(page, 1, 'strict');
+    const stores = files('IndexedDB/http_127.0.0.1_*').map((path) => path.endsWith('.leveldb'));
+    assert.deepEqual(stores, [!usesSqlite]);
+  },
+);
 
 test(
   assumption(
     'Chromium keeps a value below FILE_THRESHOLD in LevelDB, and one of 64 KiB in a file',
     'shim/src/disk/store/indexeddb/store.ts',
   ),
+  onLevelDb,
   async () => {
     const blobs = (): number => files('IndexedDB/*.blob/*/*/*').length;
     await putValue(page, FILE_THRESHOLD - 1, 'relaxed');
@@ -36,7 +51,7 @@ test(
     "deleting a database makes Chromium replace LevelDB's log",
     'shim/src/disk/store/indexeddb/chromium-log.ts',
   ),
-  { timeout: 60_000 },
+  { ...onLevelDb, timeout: 60_000 },
   async ({ signal }) => {
     await putValue(page, 1, 'strict');
     const old = logs();

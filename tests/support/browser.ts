@@ -5,6 +5,7 @@ import type { Browser } from 'puppeteer-core';
 import { findBrowser, type BrowserName } from '../../cli/src/browser/browsers.ts';
 import { launchBrowser } from '../../cli/src/browser/host/browser.ts';
 import { killTree } from '../../site/process-tree.ts';
+import { prepareProfile } from './profile.ts';
 
 /** A real headless browser on a fresh profile. */
 export interface FreshBrowser {
@@ -19,6 +20,7 @@ export async function startFreshBrowser(
   reportsNetwork = true,
 ): Promise<FreshBrowser> {
   const directory = mkdtempSync(join(tmpdir(), 'backtab-browser-'));
+  prepareProfile(directory);
   const executable = findBrowser(name, process.env);
   const options = { browser: name, executable, directory, headful: false, reportsNetwork };
   const browser = await launchBrowser(options);

@@ -1,3 +1,4 @@
+import { prepareProfile } from './profile.ts';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -172,6 +173,7 @@ export class KillableBrowser {
 
   /** A new tab on an empty page of the origin; starts the browser when it does not run. */
   async open(): Promise<Page> {
+    prepareProfile(this.profile);
     this.#browser ??= launchBrowser({
       browser: this.name,
       executable: findBrowser(this.name, process.env),

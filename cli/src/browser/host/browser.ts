@@ -1,5 +1,6 @@
 import { launch, TargetType, type Browser, type Page } from 'puppeteer-core';
 import { browserEnvironment, type BrowserName } from '../browsers.ts';
+import { backendFlag } from './indexeddb-backend.ts';
 import { messageOf } from '../../../../builder/errors.ts';
 import { thisPlatform } from '../../../../builder/platform.ts';
 
@@ -80,7 +81,7 @@ export async function launchBrowser(options: LaunchOptions): Promise<Browser> {
     browser: 'chrome',
     pipe: true,
     ignoreDefaultArgs: options.throttled === true ? unthrottledFlags : [],
-    args: [...chromiumFlags, ...sandbox],
+    args: [...chromiumFlags, backendFlag(options.directory), ...sandbox],
   });
   const firstTab = browser.waitForTarget((target) => target.type() === TargetType.PAGE, {
     timeout: patience,
