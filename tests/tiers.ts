@@ -10,6 +10,8 @@ const needs = ['typescript'] as const;
 const long = true;
 const ofCheckout = true;
 const firefox = { BACKTAB_TEST_BROWSER: 'firefox' };
+/** Chromium keeps IndexedDB in SQLite instead of LevelDB. */
+const sqlite = { BACKTAB_TEST_SQLITE: '1' };
 /** Chromium with its windows; most parts use its headless shell (see support/execute.ts). */
 const wholeChromium = { BACKTAB_CHROMIUM: process.env['BACKTAB_CHROMIUM'] ?? '' };
 /** These wait for the elections and restarts of real NATS servers. */
@@ -131,6 +133,12 @@ export const tiers: Record<string, Part[]> = {
       'tests/assumptions/{flushes,nodejs,stack-traces}',
       { setup: ['strace'] },
     ),
+    node('mistakes', 'tests/browser/mistakes/*', {
+      env: wholeChromium,
+    }),
+    node('crash-sqlite', 'tests/durability/crash/browser-kills', { env: sqlite, seconds: 20 }),
+    node('crash-sqlite', 'tests/durability/crash/storage', { long, env: sqlite, seconds: 20 }),
+    node('assumptions-sqlite', 'tests/assumptions/chromium', { long, needs, env: sqlite }),
     node('frames-chromium', 'tests/browser/frames/*', { long, seconds: 20 }),
     node('frames-firefox', 'tests/browser/frames/*', { long, env: firefox, seconds: 40 }),
     node('site-chromium', 'tests/browser/bundled-site/*', { long, seconds: 60 }),

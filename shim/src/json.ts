@@ -28,6 +28,15 @@ function textOf(path: JsonPath): string {
     .replace(/^\./, '');
 }
 
+/** The objects that callers give for a plain one by mistake. They have no members, so they would pass for empty. */
+const mistaken = new Map([
+  ['[object Promise]', 'a promise; await it'],
+  ['[object Map]', 'a Map; convert it with Object.fromEntries'],
+]);
+
+const mistakeOf = (value: unknown): string | undefined =>
+  mistaken.get(Object.prototype.toString.call(value));
+
 function describe(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === null) return 'null';
@@ -35,7 +44,7 @@ function describe(value: unknown): string {
   if (typeof value === 'string') return `the string ${JSON.stringify(hideCredentials(value))}`;
   if (typeof value === 'number' || typeof value === 'boolean')
     return `the ${typeof value} ${value}`;
-  return typeof value === 'object' ? 'an object' : `a ${typeof value}`;
+  return typeof value === 'object' ? (mistakeOf(value) ?? 'an object') : `a ${typeof value}`;
 }
 
 /** A value to validate, and its location in its document. */
@@ -72,7 +81,7 @@ export class JsonValue {
   /** Returns the entries of an object with arbitrary keys. */
   entries(): [string, JsonValue][] {
     const { raw } = this;
-    if (typeof raw !== 'object' || raw === null || Array.isArray(raw))
+    if (typeof raw !== 'object' || raw === null || Array.isArray(raw) || mistakeOf(raw))
       throw this.wrong('an object');
     return Object.entries(raw).map(([key, item]: [string, unknown]) => [
       key,

@@ -57,7 +57,9 @@ function addClient(name?: string): NodePanel {
 
 /** Asks the server to end, as any client could: by a node that lives for one command. */
 function shutServerDown(): void {
-  spawn({ program: programs.client, args: [SERVER, PORT, 'SHUTDOWN'], network: NETWORK });
+  // The server's panel shows the result.
+  void spawn({ program: programs.client, args: [SERVER, PORT, 'SHUTDOWN'], network: NETWORK })
+    .exited;
 }
 
 function runServerAndClient(): void {

@@ -60,8 +60,9 @@ async function answer(message: ToWorker): Promise<FromWorker> {
       files.set(name, new Map(found.flatMap((entries) => entries ?? [])));
     }
   };
-  const result = await sim.run(request.seed, {
-    ...request,
+  const { seed, ...choices } = request;
+  const result = await sim.run(seed, {
+    ...choices,
     trace,
     ...(isShown && { onevent }),
     ...(paths.length > 0 && { onstop }),

@@ -1,4 +1,5 @@
 /** The routes below `BACKTAB_URL`; see docs/guide/any-language.md. */
+import { report } from '../common/output/report.ts';
 import { randomBytes } from 'node:crypto';
 import type { ServerResponse } from 'node:http';
 import { object, oneOf, optional, type Reader } from '../../../shim/src/nodejs/description.ts';
@@ -140,6 +141,7 @@ async function act(
     ...Object.fromEntries(keys.map((key) => [key, unchecked])),
     server: optional(oneOf(...seats.map(({ description }) => description.name))),
   })(parameters);
+  warnOfSeconds(args['time']);
   const method = action.replace('/', '.');
   // In order, since a server may look an earlier one up when it restarts.
   for (const seat of seats) {
@@ -151,6 +153,14 @@ async function act(
     else if (methods.includes(method)) await seat.call(method, Object.values(args));
     else throw new Refusal(409, `${name} has no method ${method}`);
   }
+}
+
+/** As milliseconds, these are in January or February 1970. As seconds, they are from 1973 to 2128. */
+function warnOfSeconds(time: unknown): void {
+  if (typeof time !== 'number' || time < 1e8 || time > 5e9) return;
+  report(
+    `clock/set takes milliseconds, so time=${time} is ${new Date(time).toISOString()}; if it is in seconds, multiply it by 1000`,
+  );
 }
 
 function asJson(loan: Loan, lease: string): string {

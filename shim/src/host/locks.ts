@@ -1,3 +1,4 @@
+import { SITE_DATA_BLOCKED } from './site-data.ts';
 import type { Clock } from './clock.ts';
 import { microtask } from './microtask.ts';
 
@@ -109,7 +110,7 @@ export class WebLocks implements LockHolder {
 
   /** Requests the lock; resolves once it is held (true) or was not to be had (false). */
   #request(name: string, options: LockOptions): Promise<boolean> {
-    return new Promise((resolve) => {
+    return new Promise((resolve, reject) => {
       const ended = this.#manager.request(name, options, (lock) => {
         if (lock === null || this.#ended || this.#held.has(name)) {
           resolve(false);
@@ -119,7 +120,9 @@ export class WebLocks implements LockHolder {
         resolve(true);
         return held;
       });
-      ended.catch(() => {
+      ended.catch((cause: unknown) => {
+        if (cause instanceof DOMException && cause.name === 'SecurityError')
+          reject(new Error(SITE_DATA_BLOCKED, { cause }));
         // Timed out or withdrawn; or granted, and then stolen.
         resolve(false);
         if (this.#held.delete(name)) this.#reclaim(name);

@@ -44,6 +44,9 @@ const localZone: TimeZone = {
   },
 };
 
+const isPrerendering = (): boolean =>
+  typeof document === 'object' && Reflect.get(document, 'prerendering') === true;
+
 /** A {@link Host} in real time. */
 export class RealHost implements Host {
   readonly timeOrigin = clock.timeOrigin;
@@ -81,6 +84,7 @@ export class RealHost implements Host {
 
   after(ms: number, callback: () => void): Cancel {
     if (this.#isClosed) return () => undefined;
+    if (isPrerendering()) return this.#afterShown(ms, callback);
     const timer = startTimer(
       () => {
         this.#timers.delete(timer);
@@ -93,6 +97,14 @@ export class RealHost implements Host {
     return () => {
       if (this.#timers.delete(timer)) stopTimer(timer);
     };
+  }
+
+  /** A prerendered page gets no workers and no locks until it is shown, so its timeouts begin then. */
+  #afterShown(ms: number, callback: () => void): Cancel {
+    const begin = (): void => void (cancel = this.after(ms, callback));
+    let cancel = (): void => document.removeEventListener('prerenderingchange', begin);
+    document.addEventListener('prerenderingchange', begin, { once: true });
+    return () => cancel();
   }
 
   post(callback: () => void): void {

@@ -1,4 +1,5 @@
 /** Makes the thread that loads this module an origin: the supervisor of nodes on worker threads. */
+import { JsonValue, string } from '../json.ts';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isMainThread, MessageChannel, type Worker } from 'node:worker_threads';
@@ -47,7 +48,7 @@ let diskDirectory: string | undefined;
  */
 export function setDiskDirectory(path: string): void {
   if (path === '') throw new TypeError('the directory of disks must not be the empty string');
-  diskDirectory = resolve(path);
+  diskDirectory = resolve(string(new JsonValue(path, ['path'])));
 }
 
 /** The default is fixed at its first use, so that `process.chdir` does not hide disks. */

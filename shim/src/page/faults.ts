@@ -1,6 +1,7 @@
 import { checkStoreFaults, type StoreFaults } from '../disk/index.ts';
 import { FaultControl } from '../net/carrier/fault-control.ts';
-import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
+import { checkName, DEFAULT_NETWORK, name as readName } from '../common/description.ts';
+import { JsonValue } from '../json.ts';
 import { FaultGroup, type NodeFaultPlan } from '../common/fault-group.ts';
 import { platform } from './platform.ts';
 
@@ -46,7 +47,7 @@ export class Faults extends FaultControl<Promise<void>> {
    * @throws TypeError if a value is invalid.
    */
   disk(name: string, faults: StoreFaults): Promise<void> {
-    checkName('disk', name);
+    readName(new JsonValue(name, ['disk']));
     checkStoreFaults(faults);
     this.#disks = { ...this.#disks, [`${this.#network}/${name}`]: { ...faults } };
     return this.publish();

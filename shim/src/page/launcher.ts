@@ -9,6 +9,8 @@ import { parseUrl } from '../urls.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
 import { crashOf, startFailureOf, startWorker, workerScript } from './web-worker.ts';
 
+declare const WorkerGlobalScope: unknown;
+
 /** A node's worker, as seen by the thread that supervises it. */
 export interface NodeWorker {
   /** Finds message ports to the workers of other nodes. */
@@ -56,6 +58,11 @@ export interface Launcher {
 export let launcher: Launcher = {
   check() {
     if (typeof Worker !== 'undefined') return;
+    if (typeof WorkerGlobalScope !== 'undefined') {
+      throw new Error(
+        'this scope has no Worker, as a service worker has none, so it cannot run a node; call spawn in a page or a dedicated worker, and reach the node from here with network()',
+      );
+    }
     throw new Error(
       "this is backtab's build for browsers, and there is no Worker here; in Node.js, import 'backtab/node', or resolve packages with the export condition 'node' instead of 'browser'",
     );

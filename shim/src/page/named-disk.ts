@@ -1,3 +1,6 @@
+import { contentStream, readBinary, type BinaryData } from '../bytes.ts';
+import { boolean, JsonValue, string } from '../json.ts';
+import { lenientOptions, uncheckedFields } from '../lenient-options.ts';
 import { concatenate } from '../concatenate.ts';
 import {
   DiskError,
@@ -25,7 +28,7 @@ import { exportTar } from '../disk/tar/export-tar.ts';
 import { importTar, type ImportOptions } from '../disk/tar/import-tar.ts';
 import { DiskChanges, ownStore } from './disk-changes.ts';
 import { platform } from './platform.ts';
-import { checkName, DEFAULT_NETWORK } from '../common/description.ts';
+import { checkName, DEFAULT_NETWORK, name as readName } from '../common/description.ts';
 
 /**
  * Bytes that are read from a disk at one instant, while its node's commits wait; they are kept in
@@ -87,7 +90,7 @@ export interface DiskSummary {
 }
 
 /** The types of data that can be written to a disk. Strings are encoded as UTF-8. */
-export type DiskData = string | Uint8Array<ArrayBuffer> | Blob | ReadableStream<Uint8Array>;
+export type DiskData = string | BinaryData | ReadableStream<string | BinaryData>;
 
 /**
  * A persistent disk of this origin, which a page can read and change. Get one from
@@ -120,8 +123,11 @@ export class NamedDisk {
   // ---- looking -------------------------------------------------------------------------------
 
   /** Returns the metadata of a path. It does not follow a final symbolic link. */
-  stat(path: string): Promise<DiskEntry> {
-    return this.#look(async (disk) => entryOf(absolute(path), await findInode(disk, path, 'keep')));
+  async stat(path: string): Promise<DiskEntry> {
+    checkPaths({ path });
+    return await this.#look(async (disk) =>
+      entryOf(absolute(path), await findInode(disk, path, 'keep')),
+    );
   }
 
   /**
@@ -130,8 +136,10 @@ export class NamedDisk {
    * @param path - The directory.
    * @param options.recursive - Also lists subdirectories, each followed by its contents.
    */
-  list(path = '/', options: { readonly recursive?: boolean } = {}): Promise<DiskEntry[]> {
-    return this.#look(async (disk) => {
+  async list(path = '/', options: { readonly recursive?: boolean } = {}): Promise<DiskEntry[]> {
+    checkPaths({ path });
+    const { recursive } = lenientOptions('list', options, { recursive: boolean });
+    return await this.#look(async (disk) => {
       const top = await findInode(disk, path);
       if (top.type !== 'directory') throw new DiskError('ENOTDIR', `"${path}" is not a directory`);
       const entries: DiskEntry[] = [];
@@ -141,7 +149,7 @@ export class NamedDisk {
         );
         for (const [name, inode] of names) {
           entries.push(entryOf(prefix + name, inode));
-          if (options.recursive === true && inode.type === 'directory') {
+          if (recursive === true && inode.type === 'directory') {
             await add(inode, `${prefix}${name}/`);
           }
         }
@@ -194,7 +202,7 @@ export class NamedDisk {
    * @param options.consistent - Of a corrupt disk, exports the state before the first damaged commit.
    */
   export(path = '/', options: { readonly consistent?: boolean } = {}): ReadableStream<Uint8Array> {
-    const { consistent = false } = options;
+    const { consistent = false } = lenientOptions('export', options, { consistent: boolean });
     const salvage = consistent ? 'consistent' : true;
     return this.#stream(path, (disk) => exportTar(disk, path, false, consistent), salvage);
   }
@@ -245,16 +253,18 @@ export class NamedDisk {
    * Creates or replaces a file. Parent directories and the disk itself are created if necessary. A
    * path that ends in `/` creates an empty directory, and the data is ignored.
    */
-  write(path: string, data: DiskData): Promise<void> {
-    return this.#changes.make(true, async (disk) => {
+  async write(path: string, data: DiskData): Promise<void> {
+    checkPaths({ path });
+    await this.#changes.make(true, async (disk) => {
       if (path.endsWith('/')) await makeDirectories(disk, path);
-      else await replaceFile(disk, path, bytesOf(data));
+      else await replaceFile(disk, path, contentStream(new JsonValue(data, ['data'])));
     });
   }
 
   /** Renames a file or directory. A file or an empty directory at the new path is replaced. */
-  rename(from: string, to: string): Promise<void> {
-    return this.#changes.make(false, (disk) => renamePath(disk, from, to));
+  async rename(from: string, to: string): Promise<void> {
+    checkPaths({ from, to });
+    await this.#changes.make(false, (disk) => renamePath(disk, from, to));
   }
 
   /**
@@ -263,8 +273,10 @@ export class NamedDisk {
    * @param path - The entry to remove.
    * @param options.recursive - Also removes a directory with its contents.
    */
-  remove(path: string, options: { readonly recursive?: boolean } = {}): Promise<void> {
-    return this.#changes.make(false, (disk) => removeTree(disk, path, options.recursive === true));
+  async remove(path: string, options: { readonly recursive?: boolean } = {}): Promise<void> {
+    checkPaths({ path });
+    const { recursive } = lenientOptions('remove', options, { recursive: boolean });
+    await this.#changes.make(false, (disk) => removeTree(disk, path, recursive === true));
   }
 
   /** @internal Removes many entries with one sync. A crash may leave the later ones. */
@@ -281,12 +293,16 @@ export class NamedDisk {
    * @param into - The directory to unpack into.
    * @param options - The encoding of file names that are not UTF-8.
    */
-  import(
-    archive: Exclude<DiskData, string>,
+  async import(
+    archive: BinaryData | ReadableStream<Uint8Array>,
     into = '/',
     options: ImportOptions = {},
   ): Promise<void> {
-    return this.#changes.make(true, (disk) => importTar(disk, bytesOf(archive), into, options));
+    checkPaths({ into });
+    const given = lenientOptions('import', options, { encoding: string });
+    const open = (): ReadableStream<Uint8Array> =>
+      contentStream(new JsonValue(archive, ['archive']), readBinary);
+    await this.#changes.make(true, (disk) => importTar(disk, open(), into, given));
   }
 
   /** Deletes the disk and all its files. */
@@ -340,6 +356,7 @@ export class NamedDisk {
     const name = this.#fullName;
     return streamOf(
       (async function* () {
+        checkPaths({ path });
         const copy = await look(async (disk) => {
           let { size } = await measure(disk, path);
           if (salvage === true && disk.damage !== undefined) {
@@ -383,8 +400,12 @@ export class NamedDisk {
  * @throws TypeError if a name is invalid.
  */
 export function openDisk(name: string, options: { readonly network?: string } = {}): NamedDisk {
-  const { network = DEFAULT_NETWORK } = options;
-  checkName('disk', name);
+  const { network = DEFAULT_NETWORK } = lenientOptions(
+    'openDisk',
+    options,
+    uncheckedFields('network'),
+  );
+  readName(new JsonValue(name, ['disk']));
   checkName('network', network);
   return new NamedDisk(network, name);
 }
@@ -448,13 +469,6 @@ async function measure(
   return total;
 }
 
-function bytesOf(data: DiskData): ReadableStream<Uint8Array> {
-  if (data instanceof ReadableStream) return data;
-  // A Response would hold the text "[object Blob]".
-  if (/ (Blob|File)\]$/.test(Object.prototype.toString.call(data)) && !('stream' in Object(data))) {
-    throw new TypeError("this Blob is an imitation, such as jsdom's; write its bytes instead");
-  }
-  const { body } = new Response(data);
-  if (body === null) throw new TypeError('expected a string, bytes, a Blob or a stream to write');
-  return body;
+function checkPaths(paths: Readonly<Record<string, unknown>>): void {
+  for (const [name, path] of Object.entries(paths)) string(new JsonValue(path, [name]));
 }

@@ -1,3 +1,7 @@
+import { startFields } from '../common/start-options.ts';
+import { boolean, JsonValue, string } from '../json.ts';
+import { lenientOptions, uncheckedFields } from '../lenient-options.ts';
+import { explainWait } from './failures.ts';
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
 import type { Reach } from '../net/carrier/reach.ts';
 import { checkName, resourceName } from '../net/directory/directory.ts';
@@ -78,6 +82,23 @@ export interface Network extends JoiningSockets {
   reserve(node: string, ip: string): Promise<void>;
 }
 
+const networkFields = {
+  name: string,
+  ip: string,
+  domain: string,
+  ...uncheckedFields('carrier', 'policy'),
+};
+
+const siteFields = { scripts: boolean, ...uncheckedFields('hostname', 'workerUrl') };
+
+/** A port may be the text of its number, as from a variable. */
+function checkEndpoint(host: unknown, port: unknown): void {
+  string(new JsonValue(host, ['host']));
+  const number = Number(port);
+  if (!Number.isInteger(number) || number < 1 || number > 0xffff)
+    throw new JsonValue(port, ['port']).wrong('a port from 1 to 65535');
+}
+
 /**
  * Gives a page or a worker access to a network. For example, `new
  * (network('demo').TCPSocket)('server', 80)` connects to the node `server`. The caller joins the
@@ -88,9 +109,19 @@ export interface Network extends JoiningSockets {
  * @throws NetError `EINVAL` if the name is invalid.
  */
 export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): Network {
+  // Pages in plain JavaScript say null for what they leave out.
+  if ((name as string | null) === null) return network(DEFAULT_NETWORK, options);
   checkName('network', name);
   const { backgroundHost } = platform;
-  const { carrier = 'broadcastchannel', ...choices } = options;
+  const { carrier = 'broadcastchannel', ...choices } = lenientOptions(
+    'network',
+    options,
+    networkFields,
+  );
+  lenientOptions('network', choices.policy, uncheckedFields('bind', 'connect', 'resolve'), [
+    'options',
+    'policy',
+  ]);
   const reachOthers = (locks: LockHolder): Promise<Reach> => {
     // Bundles that are no modules have no address for it.
     const natsUrl = typeof carrier === 'object' ? natsModule() : '';
@@ -133,16 +164,24 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
         carrier: carrierOver(platform.host),
         locks: platform.host.locks(),
       }),
-    processes: (node) => askForProcesses(platform.host, name, node),
-    waitForListener: (host, port, { signal } = {}) =>
-      waitForListener(name, {
+    processes: async (node) =>
+      await askForProcesses(platform.host, name, string(new JsonValue(node, ['node']))),
+    async waitForListener(host, port, given) {
+      checkEndpoint(host, port);
+      const { signal } = lenientOptions('waitForListener', given, uncheckedFields('signal'));
+      startFields.signal(new JsonValue(signal ?? undefined, ['options', 'signal']));
+      await waitForListener(name, {
         host,
         port,
         signal,
         clock: platform.host,
-        domain: options.domain ?? `${name}.internal`,
+        domain: choices.domain ?? `${name}.internal`,
         locks: platform.host.locks(),
-      }),
-    url: (host, port, site = {}) => openSite({ network: name, host, port }, site),
+      }).finally(explainWait(name, host, port));
+    },
+    async url(host, port, site) {
+      checkEndpoint(host, port);
+      return await openSite({ network: name, host, port }, lenientOptions('url', site, siteFields));
+    },
   };
 }

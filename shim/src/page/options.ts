@@ -1,3 +1,4 @@
+import type { BinaryData } from '../bytes.ts';
 import { integer, JsonValue, object } from '../json.ts';
 import type { WindowSize } from '../wasi/window-size.ts';
 import type { AdaptedProgram } from '../wasi/program.ts';
@@ -29,7 +30,7 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
    * The program: the URL of a WASI component or preview 1 command, its bytes, or the result of `adapt`. In Node.js it
    * can also be a file's path.
    */
-  readonly program: URL | string | Uint8Array | AdaptedProgram;
+  readonly program: URL | string | BinaryData | AdaptedProgram;
   /**
    * More file systems, by absolute mount point: a named disk, optionally read-only, `'memory'` for a
    * temporary one, or the URL of an image or tar archive, which is read-only and loaded on demand.
@@ -49,9 +50,9 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
     | NodeDescription['mounts'];
   /**
    * Files to write before the program starts, by absolute path. Existing files are overwritten and
-   * parent directories are created. A path that ends in `/` creates an empty directory.
+   * parent directories are created. A path that ends in `/` creates an empty directory. Strings are encoded as UTF-8.
    */
-  readonly files?: Readonly<Record<string, Uint8Array>>;
+  readonly files?: Readonly<Record<string, string | BinaryData>>;
   /**
    * What a component imports beside WASI: for each WIT interface, by its name with or without the version, an
    * object with its functions and classes. Names and values follow jco, and functions may be `async`.
@@ -82,7 +83,7 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
   };
   /**
    * The URL of the package's `worker.js`, or in Node.js of its `node-worker.cjs`. By default it is
-   * next to the module that contains `spawn`.
+   * next to the module that contains `spawn`. A page that requires Trusted Types passes a `TrustedScriptURL`.
    */
   readonly workerUrl?: URL | string;
   /**

@@ -1,3 +1,4 @@
+import { readSpawnOptions } from './spawn-arguments.ts';
 import { checkpointPlace } from '../checkpoint-place.ts';
 import type { NodeDescription } from '../common/description.ts';
 import type { Precompiled, Replaceable, SlotRequest } from '../common/protocol.ts';
@@ -40,6 +41,9 @@ let precompile: Precompiler | undefined;
  * @internal The servers' packages use it.
  */
 export class ServerSlot {
+  /** Checks the options for a package's client, as `spawn` does. */
+  static readonly readOptions = readSpawnOptions;
+
   readonly #address = platform.host.locks();
   readonly #addressLocks = new Set<string>();
   readonly #answers = new Map<number, PromiseWithResolvers<ServerAnswer>>();

@@ -1,4 +1,6 @@
 /** Loads the code of the option `shared`, which most pages do not need. */
+import { inputBytes } from './streams.ts';
+import { withBlobsRead } from './spawn-arguments.ts';
 import { browserProblem } from '../abi/browser-problem.ts';
 import { checkSignalName } from '../common/start-options.ts';
 import { abortable } from '../host/abortable.ts';
@@ -36,8 +38,8 @@ async function deleteDisk(fullName: string): Promise<void> {
 /** Returns a handle of a shared program, before the code for that has loaded. */
 export function spawnShared(options: SpawnOptions, source: NodeSource): Node {
   const killed = new AbortController();
-  const node = loadSharing(killed.signal).then(({ shareNode, runtime }) =>
-    shareNode(runtime, options, source),
+  const node = loadSharing(killed.signal).then(async ({ shareNode, runtime }) =>
+    shareNode(runtime, await withBlobsRead(options), source),
   );
   const later = (use: (handle: Awaited<typeof node>) => unknown): void =>
     void node.then(use, () => undefined);
@@ -71,7 +73,7 @@ export function spawnShared(options: SpawnOptions, source: NodeSource): Node {
   });
   return {
     stdin: new WritableStream({
-      write: async (bytes) => (await input).write(bytes),
+      write: async (chunk) => (await input).write(await inputBytes(chunk)),
       close,
       abort: close,
     }),

@@ -1,3 +1,4 @@
+import { isTrustedUrl } from './web-worker.ts';
 import { every } from '../host/clock.ts';
 import { foreignOriginOf, remedyFor, scriptProblem } from '../hosting.ts';
 import { isHostname, scriptsLocks, urlOf, type Site } from '../service-worker/sites.ts';
@@ -53,19 +54,22 @@ export async function openSite(site: Site, options: SiteOptions): Promise<string
     document.baseURI,
   );
   const scope = new URL('node/', script).href;
-  const registration = await container.register(script, { scope }).catch(async (cause: unknown) => {
-    const problem =
-      foreignOriginOf(script.href) === undefined
-        ? ((await scriptProblem(script.href)) ?? String(cause))
-        : "browsers accept only one of the page's own origin";
-    const remedy = remedyFor(
-      script.href,
-      "serve the package's service-worker.js with your page, and pass its URL as the workerUrl option",
-    );
-    throw new Error(`cannot register the service worker ${script.href}: ${remedy} (${problem})`, {
-      cause,
+  const registration = await container
+    .register(isTrustedUrl(options.workerUrl) ? options.workerUrl : script, { scope })
+    .catch(async (cause: unknown) => {
+      const problem =
+        foreignOriginOf(script.href) === undefined
+          ? ((await scriptProblem(script.href)) ?? String(cause))
+          : "browsers accept only one of the page's own origin";
+      const remedy = remedyFor(
+        script.href,
+        "serve the package's service-worker.js with your page, and pass its URL as the workerUrl option" +
+          (/Trusted/.test(String(cause)) ? ', as a TrustedScriptURL' : ''),
+      );
+      throw new Error(`cannot register the service worker ${script.href}: ${remedy} (${problem})`, {
+        cause,
+      });
     });
-  });
   await activated(registration);
   const isKept = kept.has(scope);
   // The last registration may have been removed.

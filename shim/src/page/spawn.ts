@@ -1,4 +1,7 @@
-import { JsonValue } from '../json.ts';
+import { isBinary, type BinaryData } from '../bytes.ts';
+import { concatenate } from '../concatenate.ts';
+import { watchForFailure } from './failures.ts';
+import { hasBlobs, readSpawnOptions, withBlobsRead } from './spawn-arguments.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { messageOf } from '../thrown.ts';
@@ -15,7 +18,7 @@ import { SignalWatchdog } from './signal-watchdog.ts';
 import { InputWriter, OutputReader } from './streams.ts';
 import type { FromWorker, ProgramSource, ServerStart, ToWorker } from '../common/protocol.ts';
 import { PAGE_LEFT } from '../common/page-left.ts';
-import { checkSignalName, startFields, withAbsoluteUrls } from '../common/start-options.ts';
+import { checkSignalName, withAbsoluteUrls } from '../common/start-options.ts';
 import { reportDeath } from '../common/reach.ts';
 import { isFatal, signalBit, signalNumbers, type SignalName } from '../common/signals.ts';
 
@@ -47,7 +50,7 @@ export interface ExitStatus {
  */
 export interface Node<World = unknown> {
   /** The program's standard input. Close it to signal end of file. */
-  readonly stdin: WritableStream<Uint8Array>;
+  readonly stdin: WritableStream<string | BinaryData>;
   /**
    * The program's standard output. It has backpressure: the program blocks if the stream is not
    * read.
@@ -109,22 +112,22 @@ export interface Node<World = unknown> {
  *   other failures are reported by `exited`.
  */
 export function spawn<World = unknown>(options: SpawnOptions): Node<World> {
-  // Pages in plain JavaScript say null for what they leave out.
-  for (const key of ['shared', 'signal'] as const)
-    startFields[key](new JsonValue(options[key] ?? undefined, [key]));
-  const { shared, signal, ...own } = options;
-  const node = shared === true ? share({ ...own, imports: undefined }) : spawnOn(options);
+  const { shared, signal, ...own } = readSpawnOptions(options);
+  const node = shared === true ? share({ ...own, imports: undefined }) : spawnOn(own);
   const kill = (): void => node.kill();
   if (signal?.aborted === true) kill();
   signal?.addEventListener('abort', kill);
   void node.exited.then(() => signal?.removeEventListener('abort', kill));
+  const place = { ...own, network: own.network ?? DEFAULT_NETWORK };
+  const title = `the node "${own.name ?? programName(own.program)}"`;
+  watchForFailure(node, place, title, () => (node instanceof PageNode ? node.lastErrors : ''));
   return node;
 }
 
 function share(options: SpawnOptions): Node {
   const { network = DEFAULT_NETWORK } = describeNode(options);
   launcher.check();
-  const { source, argv0: file } = programSource(options.program);
+  const [source, file] = [programSource(options.program), programName(options.program)];
   // The page's address may have changed by the time of a takeover.
   const program = source.kind === 'url' ? source.url : options.program;
   const own = { ...withAbsoluteUrls(options), program, refusesInterfaces: true };
@@ -145,8 +148,11 @@ export function spawnOn(options: SpawnOptions, placement?: Placement): Node {
   return new PageNode(options, node, placement);
 }
 
+/** How much of standard error is kept for the report of a failure. */
+const LAST_ERROR_BYTES = 2048;
+
 class PageNode implements Node {
-  readonly stdin: WritableStream<Uint8Array>;
+  readonly stdin: WritableStream<string | BinaryData>;
   readonly stdout: ReadableStream<Uint8Array<ArrayBuffer>>;
   readonly stderr: ReadableStream<Uint8Array<ArrayBuffer>>;
   readonly started: Promise<{ readonly name: string; readonly ip: string }>;
@@ -182,11 +188,14 @@ class PageNode implements Node {
     (signal) => this.#killBy(signal),
   );
   readonly #publications = new Publications((message) => this.#post(message));
+  /** The messages that wait for the first one, while its Blobs are read. */
+  #held: ToWorker[] | undefined;
+  #lastErrors: Uint8Array = new Uint8Array();
   #ended = false;
 
   constructor(options: SpawnOptions, node: NodeDescription, placement: Placement | undefined) {
     this.#locks = placement?.locks ?? platform.host.locks();
-    const { source, argv0 } = programSource(options.program);
+    const argv0 = programName(options.program);
     const mounts = node.mounts.map(({ archive, directory, ...mount }) => ({
       ...mount,
       ...(archive !== undefined && { archive: launcher.resolveUrl(archive).href }),
@@ -202,7 +211,7 @@ class PageNode implements Node {
     );
     this.exports = this.#interfaces.exports;
     this.#trace = options.trace;
-    this.#progress = options.progress;
+    this.#progress = typeof options.progress === 'function' ? options.progress : undefined;
     this.#relay = options.relay;
     this.started = this.#startedResolvers.promise;
     // Whoever waits only for `exited` must not be told of an unhandled rejection.
@@ -235,11 +244,12 @@ class PageNode implements Node {
       this.#reportDeath = () =>
         reportDeath(carrier, { host: platform.host, network, locks, natsUrl });
     }
-    this.#post({
+    const start = ({ program, files }: SpawnOptions): ToWorker => ({
       type: 'start',
-      program: source,
+      program: programSource(program),
       node: { argv0, network: DEFAULT_NETWORK, ...node, mounts },
-      files: options.files ?? {},
+      // cast: `spawn` has converted the other forms of bytes.
+      files: (files ?? {}) as Record<string, Uint8Array>,
       syncsFiles: options.syncsFiles,
       takesInterfaces: placement === undefined && options.refusesInterfaces !== true,
       natsUrl,
@@ -249,6 +259,24 @@ class PageNode implements Node {
       server: placement?.server,
       console: size && { size, isRaw: this.#enterRawMode === undefined },
     });
+    if (!hasBlobs(options)) {
+      this.#post(start(options));
+      return;
+    }
+    const held = (this.#held = new Array<ToWorker>());
+    withBlobsRead(options)
+      .then((read) => {
+        this.#held = undefined;
+        for (const message of [start(read), ...held]) this.#post(message);
+      })
+      .catch((error: unknown) =>
+        this.#fail(`a Blob in the options cannot be read: ${messageOf(error)}`),
+      );
+  }
+
+  /** The end of its standard error. */
+  get lastErrors(): string {
+    return new TextDecoder().decode(this.#lastErrors);
   }
 
   kill(signal?: SignalName): void {
@@ -307,7 +335,8 @@ class PageNode implements Node {
   }
 
   #post(message: ToWorker, transfer: Transferable[] = []): void {
-    if (!this.#ended) this.#worker?.post(message, transfer);
+    if (this.#held) this.#held.push(message);
+    else if (!this.#ended) this.#worker?.post(message, transfer);
   }
 
   #receive(message: FromWorker): void {
@@ -366,6 +395,10 @@ class PageNode implements Node {
         this.#trace?.write(message.line);
         break;
       case 'output':
+        if (message.stream === 'stderr')
+          this.#lastErrors = concatenate([this.#lastErrors, message.bytes]).slice(
+            -LAST_ERROR_BYTES,
+          );
         this.#outputs[message.stream].push(message.bytes);
         // The user of a library waits only for its calls, and would see no cause.
         if (this.#interfaces.isLibrary && this.#outputs[message.stream].isStuck) {
@@ -375,9 +408,12 @@ class PageNode implements Node {
         }
         break;
       case 'lock-acquire':
-        void this.#locks.acquire(message.name, message.waitMs).then((held) => {
-          this.#post({ type: 'lock-result', id: message.id, held });
-        });
+        void this.#locks.acquire(message.name, message.waitMs).then(
+          (held) => {
+            this.#post({ type: 'lock-result', id: message.id, held });
+          },
+          (error: unknown) => this.#fail(messageOf(error)),
+        );
         break;
       case 'lock-release':
         this.#locks.release(message.name);
@@ -462,19 +498,18 @@ class PageNode implements Node {
   }
 }
 
-/** Where the worker gets its program from, and what the program is called by default. */
-function programSource(program: SpawnOptions['program']): {
-  readonly source: ProgramSource;
-  readonly argv0: string;
-} {
-  if (typeof program === 'string' || program instanceof URL) {
-    const { href, pathname } = launcher.resolveUrl(program);
-    const source = { kind: 'url', url: href } as const;
-    return { source, argv0: /[^/]+$/.exec(pathname)?.[0] ?? 'program' };
-  }
-  // Not instanceof: test runners have their own Uint8Array.
-  const source: ProgramSource = ArrayBuffer.isView(program)
-    ? { kind: 'bytes', bytes: program }
+/** What a program is called by default. */
+function programName(program: SpawnOptions['program']): string {
+  if (typeof program !== 'string' && !(program instanceof URL)) return 'program';
+  return /[^/]+$/.exec(launcher.resolveUrl(program).pathname)?.[0] ?? 'program';
+}
+
+/** Where the worker gets its program from. */
+function programSource(program: SpawnOptions['program']): ProgramSource {
+  if (typeof program === 'string' || program instanceof URL)
+    return { kind: 'url', url: launcher.resolveUrl(program).href };
+  // cast: `spawn` has converted the other forms of bytes.
+  return isBinary(program)
+    ? { kind: 'bytes', bytes: program as Uint8Array }
     : { kind: 'adapted', program };
-  return { source, argv0: 'program' };
 }

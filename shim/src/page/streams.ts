@@ -3,6 +3,8 @@
  * the reading side grants a number of bytes, the writing side never has more than that under way,
  * so a program that writes faster than it is read is slowed instead of buffered without bound.
  */
+import { loadBytes, readContents, type BinaryData } from '../bytes.ts';
+import { JsonValue } from '../json.ts';
 import { STREAM_WINDOW } from '../common/protocol.ts';
 
 /** The readable end of stdout or stderr. */
@@ -75,10 +77,15 @@ export class OutputReader {
   }
 }
 
+/** The bytes of what a caller has written to `stdin`. */
+export function inputBytes(chunk: unknown): Promise<Uint8Array> {
+  return loadBytes(readContents(new JsonValue(chunk, ['stdin'])));
+}
+
 /** The writable end of stdin. */
 export class InputWriter {
   /** What the producer writes; writes wait while the program reads nothing. */
-  readonly writable: WritableStream<Uint8Array>;
+  readonly writable: WritableStream<string | BinaryData>;
   #credit = 0;
   #closed = false;
   #wake: (() => void) | undefined;
@@ -88,8 +95,9 @@ export class InputWriter {
    * @param end - posts the end of the input
    */
   constructor(send: (bytes: Uint8Array<ArrayBuffer>) => void, end: () => void) {
-    this.writable = new WritableStream<Uint8Array>({
-      write: async (chunk) => {
+    this.writable = new WritableStream({
+      write: async (given) => {
+        const chunk = await inputBytes(given);
         let offset = 0;
         while (offset < chunk.byteLength) {
           while (this.#credit === 0 && !this.#closed) {

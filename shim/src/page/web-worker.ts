@@ -5,6 +5,13 @@ import { hideCredentials, pageUrl, parseUrl } from '../urls.ts';
 
 const REMEDY = "serve the package's worker.js, and pass its URL as the option workerUrl";
 
+const TRUSTED_REMEDY =
+  "the page requires Trusted Types, so serve the package's worker.js from the page's origin, and pass a TrustedScriptURL of it as the option workerUrl";
+
+/** Whether a location is a `TrustedScriptURL`, which must reach the browser unchanged. */
+export const isTrustedUrl = (given: URL | string | undefined): given is URL =>
+  Object.prototype.toString.call(given) === '[object TrustedScriptURL]';
+
 /** The error of a loader whose import has failed before the script ran. */
 const NOT_IMPORTED = 'cannot import the worker';
 
@@ -24,11 +31,13 @@ export function startWorker(given: URL | string | undefined, name: string): Work
   try {
     const script = workerScript(given);
     const entry = isOpaque || foreignOriginOf(script) === undefined ? script : loaderOf(script);
-    return new Worker(entry, { type: 'module', name });
+    const isTrusted = entry === script && isTrustedUrl(given);
+    return new Worker(isTrusted ? given : entry, { type: 'module', name });
   } catch (cause) {
+    const usual = /Trusted/.test(messageOf(cause)) ? TRUSTED_REMEDY : REMEDY;
     const remedy = isOpaque
       ? 'load the page from a web server, and give a sandboxed frame allow-same-origin'
-      : REMEDY;
+      : usual;
     throw new Error(`cannot start the worker (${messageOf(cause)}): ${remedy}`, { cause });
   }
 }

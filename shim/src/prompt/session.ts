@@ -1,7 +1,6 @@
 /** Runs what an element names. A page loads this module, with the terminal and the runtime, at the first start. */
 import { browserProblem, spawn, type ExitStatus, type Node, type SpawnOptions } from '../index.ts';
 import type { PromptSession, Server } from '../server/index.ts';
-import { bytesOf } from '../server/text.ts';
 import { importPackage, type PromptPackage } from './packages.ts';
 import type { Settings } from './settings.ts';
 import { socketPrompt } from './socket-prompt.ts';
@@ -160,13 +159,8 @@ class Session implements PromptSession<object> {
   async #runProgram(): Promise<void> {
     // cast: `spawn` validates them.
     const options = this.options as unknown as SpawnOptions;
-    // JSON has no bytes.
-    const files = Object.entries(options.files ?? {}).map(
-      ([path, data]) => [path, bytesOf(data)] as const,
-    );
     const node = spawn({
       ...options,
-      files: Object.fromEntries(files),
       refusesInterfaces: true,
       terminal: true,
       console: this.#owner.terminal.console,

@@ -1,3 +1,4 @@
+import { withPlainBytes } from './binary-options.ts';
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { ServerSlot, type Node, type SpawnOptions } from '../index.ts';
 import { OWN_OPTIONS, specifierOf } from '../common/package-name.ts';
@@ -45,6 +46,7 @@ export function defineServer<Options extends ServerOptions>(
     (options) => programOf(kind, options),
     () => preloadDisks(kind.assets, false),
   );
+  const { name } = kind.assets;
   const validate: Launcher<Options>['validate'] = (options) => {
     try {
       validateOptions(kind, options);
@@ -53,16 +55,22 @@ export function defineServer<Options extends ServerOptions>(
     }
   };
   return {
-    start: (options = {}) => startServer(kind, options).catch(rethrowWithCode),
+    start: (options = {}) =>
+      withPlainBytes(name, options, (plain) => startServer(kind, plain)).catch(rethrowWithCode),
     validate: Object.assign(validate, { [OWN_OPTIONS]: Object.keys(kind.options) }),
-    simNode: (options = {}) => withDownloads(() => simNodeOf(kind, options)).catch(rethrowWithCode),
-    run: (options) => runToEnd(kind, options).catch(rethrowWithCode),
+    simNode: (options = {}) =>
+      withPlainBytes(name, options, (plain) => withDownloads(() => simNodeOf(kind, plain))).catch(
+        rethrowWithCode,
+      ),
+    run: (options) =>
+      withPlainBytes(name, options, (plain) => runToEnd(kind, plain)).catch(rethrowWithCode),
     runInTerminal: (session, options) =>
       runInTerminal(kind, session, options).catch(rethrowWithCode),
     spawn: (options) =>
       spawnClient(options, () => withDownloads(() => spawnWithAssets(kind.assets, options))).catch(
         rethrowWithCode,
       ),
-    prepareDisk: (options) => diskOf(kind, options).catch(rethrowWithCode),
+    prepareDisk: (options) =>
+      withPlainBytes(name, options, (plain) => diskOf(kind, plain)).catch(rethrowWithCode),
   };
 }

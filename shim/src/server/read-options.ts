@@ -1,4 +1,5 @@
 /** Validates options, since JavaScript callers have no compiler to do it. */
+import { callback, unchecked } from '../lenient-options.ts';
 import {
   boolean,
   dictionary,
@@ -13,9 +14,6 @@ import {
 import { startFields } from '../common/start-options.ts';
 import { spawnKeys, type ServerOptions } from './options.ts';
 import type { Kind } from './recipe.ts';
-
-/** For what `spawn` or `publish` validates. */
-const anything: Reader<unknown> = ({ raw }) => raw;
 
 /** Returns a reader of an integer in a range. */
 export function between(lowest: number, highest: number): Reader<number> {
@@ -35,24 +33,22 @@ export const scalar: Reader<unknown> = (value) => {
 /** Reads the contents of a file. */
 export const textOrBytes: Reader<unknown> = (value) => {
   if (typeof value.raw === 'string' || ArrayBuffer.isView(value.raw)) return value.raw;
-  throw value.wrong('a string or a Uint8Array');
+  throw value.wrong('a string, bytes or a Blob');
 };
 
 /** Reads the contents of files by path. */
 export const files = dictionary(textOrBytes);
 
 const commonFields = {
-  ...Object.fromEntries(spawnKeys.map((key) => [key, anything])),
-  from: anything,
+  ...Object.fromEntries(spawnKeys.map((key) => [key, unchecked])),
+  from: unchecked,
   port: optional(between(1, 65535)),
   publish: optional((value) =>
-    value.raw === false ? boolean(value) : object({ host: anything, hostPort: anything })(value),
+    value.raw === false ? boolean(value) : object({ host: unchecked, hostPort: unchecked })(value),
   ),
   args: optional(list(string)),
   files: optional(files),
-  log: optional((value) => {
-    if (typeof value.raw !== 'function') throw value.wrong('a function');
-  }),
+  log: optional(callback),
   timeoutMs: optional(between(1, 2 ** 31 - 1)),
 };
 

@@ -111,7 +111,7 @@ export async function spawnOptionsOf(
   assets: Assets,
   recipe: Recipe,
   options: ServerOptions,
-): Promise<SpawnOptions> {
+): Promise<Omit<SpawnOptions, 'files'> & { files?: Record<string, Uint8Array> }> {
   return {
     ...sharedOptionsOf(options),
     program: recipe.program ?? assets.program,
@@ -131,16 +131,16 @@ export async function spawnOptionsOf(
 /** Starts the package's program without a recipe. Its worker is kept for the next client or server. */
 export async function spawnWithAssets(
   assets: Assets,
-  options: Omit<SpawnOptions, 'program'>,
+  given: Omit<SpawnOptions, 'program'>,
 ): Promise<Node> {
+  const options = ServerSlot.readOptions({ ...given, program: assets.program });
   const [{ frozen }, slot] = await Promise.all([
     storageOf(assets, {}),
-    preparedSlot(assets.program, options),
+    preparedSlot(assets.program, { ...options, files: {} }),
   ]);
   const node = slot.spawn(
     {
       ...options,
-      program: assets.program,
       env: { ...assets.env, ...options.env },
       files: { ...(await packageFiles(assets)), ...options.files },
       mounts: withPackageMounts(assets, options.mounts),

@@ -1,4 +1,5 @@
 /** The search for a failing seed. It runs seeds wherever it is told to. */
+import { JsonValue } from '../json.ts';
 import type { SimFileSystem } from './disk/choice.ts';
 import { tryExt4, type Ext4Verdict } from './disk/verdict.ts';
 import { realHost } from './engine.ts';
@@ -126,6 +127,8 @@ export async function search(
     signal,
   }: SearchOptions,
 ): Promise<SearchResult> {
+  if (typeof seeds !== 'number' && !Array.isArray(seeds))
+    throw new JsonValue(seeds, ['seeds']).wrong('a number, or [first, last]');
   const [first, last] = typeof seeds === 'number' ? [1, seeds] : seeds;
   for (const seed of [first, last]) checkSeed(seed);
   if (last < first) throw new TypeError(`there are no seeds from ${first} to ${last}`);

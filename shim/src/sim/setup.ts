@@ -1,4 +1,5 @@
 /** What all runs of a simulation share: compiled programs, and the first contents of disks. */
+import { isBinary, loadBytes, readBinary } from '../bytes.ts';
 import { DEFAULT_NETWORK, checkName, isName, type NodeDescription } from '../common/description.ts';
 import { readArchive } from '../disk/archive/open-archive.ts';
 import { piecesOf, type Source } from '../disk/archive/source.ts';
@@ -210,17 +211,19 @@ class Loader {
     name: string,
     number: number,
   ): Promise<NodeSetup> {
-    const binary = await this.#bytes(node.program);
+    const binary = await this.#bytes(node.program, name, 'program');
     const program = await this.#program(binary);
     const files: Record<string, Bytes> = {};
     for (const [path, given] of Object.entries(node.files ?? {})) {
       if (!path.startsWith('/')) throw new TypeError(`files: "${path}" does not begin with "/"`);
       files[path] =
-        typeof given === 'string' ? new TextEncoder().encode(given) : await this.#bytes(given);
+        typeof given === 'string'
+          ? new TextEncoder().encode(given)
+          : await this.#bytes(given, name, 'files', path);
     }
     const unpack: Record<string, Bytes> = {};
     for (const [path, tar] of Object.entries(node.unpack ?? {}))
-      unpack[path] = await this.#bytes(tar);
+      unpack[path] = await this.#bytes(tar, name, 'unpack', path);
     const empty: Mount<unknown>[] = [{ path: '/', readOnly: false, isPersistent: true }];
     for (const { path, readOnly, disk } of description.mounts) {
       const given = node.mounts?.findLast((mount) => mount.path === path)?.archive;
@@ -228,12 +231,12 @@ class Loader {
         empty.push({ path, readOnly, isPersistent: Boolean(disk) });
         continue;
       }
-      const archive = await this.#bytes(given);
+      const archive = await this.#bytes(given, name, 'mounts', path, 'archive');
       const tree = await readArchive(this.#host, sourceOver(archive), { name: path });
       empty.push({ path, readOnly: true, archive, tree });
     }
     const mounts = await fillDisks(empty, { unpack, files });
-    const location = ArrayBuffer.isView(node.program) ? 'program' : String(node.program);
+    const location = isBinary(node.program) ? 'program' : String(node.program);
     const argv0 = description.argv0 ?? location.replace(/[?#].*/, '').replace(/.*[\\/]/, '');
     return {
       ...{ name, number, binary, program, unpack, files, mounts },
@@ -247,11 +250,14 @@ class Loader {
     };
   }
 
-  #bytes(given: Uint8Array | string | URL): Promise<Bytes> {
-    if (ArrayBuffer.isView(given)) return Promise.resolve(new Uint8Array(given));
+  async #bytes(given: SimNodeOptions['program'], ...path: string[]): Promise<Bytes> {
+    if (typeof given !== 'string' && !(given instanceof URL)) {
+      const data = readBinary(new JsonValue(given, ['nodes', ...path]), 'bytes, a Blob or a URL');
+      return new Uint8Array(await loadBytes(data));
+    }
     const bytes = this.#downloads.get(String(given)) ?? download(given);
     this.#downloads.set(String(given), bytes);
-    return bytes;
+    return await bytes;
   }
 
   async #program(binary: Bytes): Promise<Program> {

@@ -1,3 +1,6 @@
+import { startFields } from '../common/start-options.ts';
+import { boolean, JsonValue } from '../json.ts';
+import { callback, lenientOptions, uncheckedFields } from '../lenient-options.ts';
 import { tryExt4, type Ext4Verdict } from './disk/verdict.ts';
 import { SimulationError } from './error.ts';
 import { writeFailureFile } from './failure-file.ts';
@@ -26,6 +29,16 @@ const LIVELOCK_MS = 60_000;
 
 /** The watchdog's patience once it has found a loop, in milliseconds. Replays need only confirm it. */
 const REPLAY_WATCHDOG_MS = 1500;
+
+const runFields = {
+  ...uncheckedFields('faults', 'fileSystem', 'trace', 'model', 'calls', 'stopAt', 'isQuick'),
+  ...{ onevent: callback, onstop: callback },
+};
+
+const searchFields = {
+  ...uncheckedFields('seeds', 'timeBudgetMs', 'shrinkTimeMs', 'jobs', 'signal'),
+  ...{ keepGoing: boolean, onprogress: callback },
+};
 
 /** Programs that are ready to run under any seed. Runs are made in the caller's thread, one at a time, unless a search has several `jobs`. */
 export interface Simulation {
@@ -100,12 +113,14 @@ class Simulator implements Simulation {
     this.#heartbeat = heartbeat;
   }
 
-  run(seed: number, options: RunOptions = {}): Promise<RunResult> {
-    return this.#enqueue(() => this.#run(seed, options));
+  run(seed: number, options?: RunOptions): Promise<RunResult> {
+    return this.#enqueue(() => this.#run(seed, lenientOptions('run', options, runFields)));
   }
 
-  search(options: SearchOptions = {}): Promise<SearchResult> {
-    return searchInThreads(
+  async search(given?: SearchOptions): Promise<SearchResult> {
+    const options = lenientOptions('search', given, searchFields);
+    startFields.signal(new JsonValue(options.signal ?? undefined, ['options', 'signal']));
+    return await searchInThreads(
       ({ seed, ...request }) => this.run(seed, request),
       this.#given,
       this.#setup,
@@ -130,8 +145,12 @@ class Simulator implements Simulation {
 
   async failureFile(
     run: FailedRun,
-    { embed = true, ext4 }: Parameters<Simulation['failureFile']>[1] = {},
+    options?: Parameters<Simulation['failureFile']>[1],
   ): Promise<string> {
+    const { embed = true, ext4 } = lenientOptions('failureFile', options, {
+      embed: boolean,
+      ...uncheckedFields('ext4'),
+    });
     let recording = this.#recording;
     if (typeof this.#setup.workload === 'function') {
       const verdict = run.fileSystem ? undefined : (ext4 ?? (await this.tryExt4(run)));
@@ -256,5 +275,7 @@ export async function simulation(
       'this engine has no WebAssembly JavaScript Promise Integration (JSPI); use a current browser or Node.js, or start Node.js 24 with --experimental-wasm-jspi',
     );
   }
-  return new Simulator(options, await createSetup(options), hooks.onheartbeat);
+  new JsonValue(options, ['options']).entries();
+  const { onheartbeat } = lenientOptions('simulation', hooks, { onheartbeat: callback }, ['hooks']);
+  return new Simulator(options, await createSetup(options), onheartbeat);
 }

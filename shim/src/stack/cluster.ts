@@ -43,7 +43,7 @@ import {
 import { startOrder, type Ordered } from './order.ts';
 import { readServerOptions, type ServerOptions } from './server-options.ts';
 import type { Source } from './sources.ts';
-import { suggestion } from './spelling.ts';
+import { suggestion } from '../spelling.ts';
 import { serversIn } from './variables.ts';
 
 /** What a node has, whether or not its files have been read. */

@@ -8,7 +8,7 @@ import {
 } from 'jsonc-parser';
 import { JsonError, JsonValue, type JsonPath, type Reader } from '../json.ts';
 import { ClusterError } from './error.ts';
-import { keyHint } from './spelling.ts';
+import { keyHint } from '../spelling.ts';
 
 /** Finding each one's line takes time that grows with the file. */
 const MAX_REPEATED = 10;

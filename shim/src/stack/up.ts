@@ -1,9 +1,11 @@
+import { plainFiles, readBinary, type BinaryData } from '../bytes.ts';
+import { callback, unchecked } from '../lenient-options.ts';
 import { name } from '../common/description.ts';
 import { specifierOf } from '../common/package-name.ts';
 import { startFields, withAbsoluteUrls } from '../common/start-options.ts';
 import { abortable } from '../host/abortable.ts';
 import { RealHost } from '../host/real-host.ts';
-import { JsonValue, object, optional, type Reader } from '../json.ts';
+import { dictionary, JsonValue, object, optional, type Reader } from '../json.ts';
 import { forgetLostWork, localDisks } from './job-records.ts';
 import type { RunOptions } from './local-driver.ts';
 import { asPackage, importServer, type FoundPackage, type ServerPackage } from './packages.ts';
@@ -25,7 +27,7 @@ export interface UpOptions extends RunOptions {
    * Replaces files that the cluster file names, by their paths from it: each with its bytes, or with another
    * URL or path. A page must list the files of each directory here, because web servers do not.
    */
-  readonly files?: Readonly<Record<string, string | URL | Uint8Array>>;
+  readonly files?: Readonly<Record<string, string | URL | BinaryData>>;
   /** Replaces the file's network, so that several copies can run at once. Each has its own disks. */
   readonly network?: string;
   /** Aborting it ends the start, and rejects the promise with the signal's reason. */
@@ -45,20 +47,24 @@ export interface UpOptions extends RunOptions {
 
 const succession = new Succession(new RealHost());
 
-const anything: Reader<unknown> = ({ raw }) => raw;
 const members: Reader<unknown> = (value) => value.entries();
-const callback: Reader<unknown> = (value) => {
-  if (typeof value.raw !== 'function') throw value.wrong('a function');
-};
+const replacement: Reader<unknown> = (value) =>
+  typeof value.raw === 'string' ||
+  'href' in Object(value.raw) ||
+  readBinary(value, 'a path, a URL, bytes or a Blob');
 
 const readOptions = object({
-  ...{ servers: optional(members), files: optional(members), network: optional(name) },
+  ...{
+    servers: optional(members),
+    files: optional(dictionary(replacement)),
+    network: optional(name),
+  },
   ...{
     log: optional(callback),
     onchange: optional(callback),
-    signal: anything,
+    signal: (value) => value.raw === null || startFields.signal(value),
     shared: startFields.shared,
-    workerUrl: anything,
+    workerUrl: unchecked,
   },
 });
 
@@ -78,7 +84,7 @@ export async function up(file: string | URL, options: UpOptions = {}): Promise<S
   const { servers = {}, files = {}, network, signal } = options;
   const { source, location } = locate(file);
   const absolute = withAbsoluteUrls(options);
-  const all = withFiles(source, location, files);
+  const all = withFiles(source, location, await plainFiles(files));
   const loading = loadPlan(location, {
     source: { ...all, read: (at) => all.read(at, signal) },
     async importServer(server) {

@@ -1,6 +1,6 @@
 /** Variables such as `${db.url}`, which stand for the address of a server in its network. */
 import type { JsonValue } from '../json.ts';
-import { suggestion } from './spelling.ts';
+import { suggestion } from '../spelling.ts';
 
 /** Where the other nodes reach a server. */
 export interface ServerAddress {

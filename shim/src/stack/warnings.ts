@@ -6,7 +6,7 @@ import type { JsonFile } from './document.ts';
 import type { Endpoint } from './forms.ts';
 import { dependenciesOf, nodeAt } from './order.ts';
 import type { FoundPackage } from './packages.ts';
-import { suggestion } from './spelling.ts';
+import { suggestion } from '../spelling.ts';
 
 /** Returns messages that start with the file's name, a line and a column. */
 export function warningsOf(

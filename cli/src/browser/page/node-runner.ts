@@ -13,6 +13,7 @@ import {
   asPackage,
   injectFaults,
   load,
+  nodeFieldsOf,
   ProgramSlot,
   reloadPages,
   spawnSeeded,
@@ -193,9 +194,10 @@ export class NodeRunner {
     files: readonly Uint8Array[],
     seed: Uint8Array | undefined,
   ): Promise<Node> {
-    const { trace, console: size, ...description } = message;
+    const { trace, console: size, tunnel } = message;
     const options: SpawnOptions = {
-      ...description,
+      ...nodeFieldsOf({ ...message, trace: undefined }),
+      tunnel,
       ...(this.#options.workerUrl && { workerUrl: this.#options.workerUrl }),
       program,
       files: Object.fromEntries(

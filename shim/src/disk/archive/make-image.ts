@@ -1,3 +1,6 @@
+import { contentStream, readBinary, type BinaryData } from '../../bytes.ts';
+import { JsonValue, string } from '../../json.ts';
+import { lenientOptions } from '../../lenient-options.ts';
 import { xxh32 } from '../commit/checksum.ts';
 import { DiskError, messageOf } from '../error.ts';
 import { gunzipIfNeeded } from '../tar/gunzip.ts';
@@ -18,11 +21,11 @@ import { ArchiveTree } from './tree.ts';
  * @throws DiskError with the code `EINVAL` if the archive is corrupt or cannot be mounted.
  */
 export async function makeImage(
-  archive: Uint8Array<ArrayBuffer> | Blob | ReadableStream<Uint8Array>,
+  archive: BinaryData | ReadableStream<Uint8Array>,
   options: ImportOptions = {},
 ): Promise<Blob> {
-  const decode = nameDecoder(options.encoding);
-  const stream = archive instanceof ReadableStream ? archive : new Blob([archive]).stream();
+  const decode = nameDecoder(lenientOptions('makeImage', options, { encoding: string }).encoding);
+  const stream = contentStream(new JsonValue(archive, ['archive']), readBinary);
   const members: Blob[] = [];
   const chunks: StoredChunk[] = [];
   const compress = async (chunk: Uint8Array): Promise<void> => {

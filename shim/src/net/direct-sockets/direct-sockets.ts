@@ -5,6 +5,9 @@
  * Otherwise than there: names are those of the network's nodes; a failure is a NetError, whose name is
  * `NetworkError` as there and whose `code` is the errno name; IPv6 sockets are IPv6 only; no multicast.
  */
+import { isBlob, loadBytes } from '../../bytes.ts';
+import { JsonValue, oneOf, string } from '../../json.ts';
+import { lenientOptions, uncheckedFields } from '../../lenient-options.ts';
 import { type Family, formatAddress, type IpAddress, parseAddress, wildcards } from '../address.ts';
 import { Directions, endStreams } from './directions.ts';
 import { NetError } from '../errors.ts';
@@ -167,7 +170,9 @@ export interface SocketConstructors {
 export function socketConstructors(join: () => Promise<Stack>): SocketConstructors {
   return {
     TCPSocket: class extends OpeningSocket<TCPSocketOpenInfo> {
-      constructor(host: string, port: number, options: TCPSocketOptions = {}) {
+      constructor(host: string, port: number, given?: TCPSocketOptions) {
+        string(new JsonValue(host, ['remoteAddress']));
+        const options = lenientOptions('TCPSocket', given, tcpFields);
         checkPort('remotePort', port);
         const { dnsQueryType: family } = options;
         const target = { host, port, family, options: tcpOptions(options) };
@@ -175,7 +180,8 @@ export function socketConstructors(join: () => Promise<Stack>): SocketConstructo
       }
     },
     TCPServerSocket: class extends OpeningSocket<TCPServerSocketOpenInfo> {
-      constructor(host: string, { localPort, backlog }: TCPServerSocketOptions = {}) {
+      constructor(host: string, given?: TCPServerSocketOptions) {
+        const { localPort, backlog } = lenientOptions('TCPServerSocket', given, serverFields);
         addressOf('localAddress', host);
         if (localPort !== undefined) checkPort('localPort', localPort);
         const options = backlog === undefined ? {} : { backlog: clamp(backlog, limits.backlog) };
@@ -185,12 +191,23 @@ export function socketConstructors(join: () => Promise<Stack>): SocketConstructo
     },
     UDPSocket: class extends OpeningSocket<UDPSocketOpenInfo> {
       constructor(options: UDPSocketOptions) {
-        const open = datagramOpener(options);
+        const open = datagramOpener(lenientOptions('UDPSocket', options, udpFields));
         super(join().then(open));
       }
     },
   };
 }
+
+const socketFields = {
+  dnsQueryType: oneOf('ipv4', 'ipv6'),
+  ...uncheckedFields('sendBufferSize', 'receiveBufferSize'),
+};
+const tcpFields = { ...socketFields, ...uncheckedFields('noDelay', 'keepAliveDelay') };
+const serverFields = uncheckedFields('localPort', 'backlog');
+const udpFields = {
+  ...socketFields,
+  ...uncheckedFields('remoteAddress', 'remotePort', 'localAddress', 'localPort'),
+};
 
 /** What a socket is when it is open. */
 interface Opened<Info> {
@@ -340,7 +357,8 @@ function ofDatagrams(stack: Stack, socket: UdpSocket, bind: () => void): Opened<
     const from = { remoteAddress: formatAddress(source.address), remotePort: source.port };
     controller.enqueue(remote === undefined ? { data, ...from } : { data });
   };
-  const send = async ({ data, remoteAddress, remotePort }: UDPMessage): Promise<void> => {
+  const send = async ({ data: given, remoteAddress, remotePort }: UDPMessage): Promise<void> => {
+    const data = isBlob(given) ? await loadBytes(given) : given;
     if (remote !== undefined) {
       if (remoteAddress !== undefined || remotePort !== undefined) {
         throw new TypeError('a connected socket sends to its peer only');
@@ -400,13 +418,14 @@ async function firstAddress(
 }
 
 function addressOf(what: string, text: string): IpAddress {
-  const address = parseAddress(text);
+  const address = parseAddress(string(new JsonValue(text, [what])));
   if (address === undefined) throw new TypeError(`${what} "${text}" is not an IP address`);
   return address;
 }
 
 function checkPort(what: string, port: number): void {
   if (!Number.isInteger(port) || port < 1 || port > 0xffff) {
+    if (typeof port !== 'number') throw new JsonValue(port, [what]).wrong('a number');
     throw new TypeError(`${what} ${port} is not a port: 1 to 65535`);
   }
 }

@@ -1,3 +1,4 @@
+import { isBlob, loadBytes, viewOf } from '../../bytes.ts';
 import { parseAddress, type SocketAddress } from '../address.ts';
 import { Directions } from './directions.ts';
 import { NetError } from '../errors.ts';
@@ -141,7 +142,10 @@ class StreamsOfSocket implements ByteConnection {
       { highWaterMark: 0 },
     );
     this.writable = new WritableStream({
-      write: (chunk) => this.#directions.watch(() => this.#write(bytesIn(chunk))),
+      write: (chunk) =>
+        this.#directions.watch(async () =>
+          this.#write(isBlob(chunk) ? await loadBytes(chunk) : bytesIn(chunk)),
+        ),
       close: () =>
         this.#directions.watch(() => {
           // What was written may have been lost since; this throws why.
@@ -206,16 +210,9 @@ class StreamsOfSocket implements ByteConnection {
  * @throws TypeError for what holds no bytes
  */
 export function bytesIn(chunk: unknown): Uint8Array {
-  if (ArrayBuffer.isView(chunk)) {
-    return new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength);
-  }
-  if (isArrayBuffer(chunk)) return new Uint8Array(chunk);
+  const bytes = viewOf(chunk);
+  if (bytes !== undefined) return bytes;
   throw new TypeError('only bytes can be sent: make them of a text with a TextEncoder');
-}
-
-/** Not instanceof: test runners have their own ArrayBuffer. */
-function isArrayBuffer(value: unknown): value is ArrayBuffer {
-  return Object.prototype.toString.call(value) === '[object ArrayBuffer]';
 }
 
 function changed(socket: TcpSocket): Promise<void> {

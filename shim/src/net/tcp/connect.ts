@@ -1,5 +1,5 @@
 import { abortable } from '../../host/abortable.ts';
-import type { Family } from '../address.ts';
+import { parseAddress, type Family } from '../address.ts';
 import { NetError } from '../errors.ts';
 import { untilReady } from '../readiness.ts';
 import type { Stack } from '../stack.ts';
@@ -54,5 +54,11 @@ export async function connectSocket(
       if (error.code !== 'EACCES' || failure === undefined) failure = error;
     }
   }
+  // The last address is one that the caller may never have seen.
+  if (failure?.code === 'ECONNREFUSED' && parseAddress(host) === undefined)
+    failure.message = failure.message.replace(
+      /(?<=nothing listens on ).*/,
+      () => `${host}:${port}`,
+    );
   throw failure ?? new NetError('ENOTFOUND', `"${host}" has no ${family ?? 'IP'} address`);
 }

@@ -1,14 +1,21 @@
-/** Returns `; did you mean "…"?` if one of the known words is close to a misspelt one, and otherwise `''`. */
-export function suggestion(word: string, known: readonly string[]): string {
+/** The known word that is nearest to a misspelt one, and whether the mistake is evident. */
+export function nearest(
+  given: string,
+  known: readonly string[],
+): { word: string; isClose: boolean } {
   const plain = (text: string): string => text.toLowerCase().replaceAll(/[-_\s]/g, '');
   // Nothing that long is a key, and the comparison takes quadratic time.
-  const given = plain(word.slice(0, 100));
-  const most = given.length > 5 ? 2 : 1;
-  const [best] = known
-    .map((each) => ({ each, edits: distance(given, plain(each)) }))
-    .filter(({ edits }) => edits <= most && edits < given.length)
+  const letters = plain(given.slice(0, 100));
+  const [{ word, edits } = { word: '', edits: Infinity }] = known
+    .map((each) => ({ word: each, edits: distance(letters, plain(each)) }))
     .sort((a, b) => a.edits - b.edits);
-  return best === undefined ? '' : `; did you mean "${best.each}"?`;
+  return { word, isClose: edits <= (letters.length > 5 ? 2 : 1) && edits < letters.length };
+}
+
+/** Returns `; did you mean "…"?` if one of the known words is close to a misspelt one, and otherwise `''`. */
+export function suggestion(given: string, known: readonly string[]): string {
+  const { word, isClose } = nearest(given, known);
+  return isClose ? `; did you mean "${word}"?` : '';
 }
 
 /** The keys of Docker Compose that have a counterpart here. */
