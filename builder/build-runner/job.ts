@@ -131,6 +131,7 @@ class Job {
     };
     const terminals = Object.values(terminal).flatMap((is, fd) => (is ? fd : []));
     return spawn({
+      isManaged: true,
       program,
       argv0,
       args,

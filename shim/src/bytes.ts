@@ -65,16 +65,25 @@ export async function plainFiles<Value>(
   return Object.fromEntries(await Promise.all(entries));
 }
 
+/** Node.js can make a web stream of its own streams, and of async generators. */
+function streamOfIterable(value: unknown): ReadableStream | undefined {
+  const from: unknown = Reflect.get(ReadableStream, 'from');
+  if (!(Symbol.asyncIterator in Object(value)) || typeof from !== 'function') return undefined;
+  // cast: that is what the function returns.
+  return Reflect.apply(from, ReadableStream, [value]) as ReadableStream;
+}
+
 /** Streams data whose chunks may have any of the forms of {@link readContents}. */
 export function contentStream(value: JsonValue, read = readContents): ReadableStream<Uint8Array> {
   const { raw } = value;
-  if (raw instanceof ReadableStream) {
+  const source = raw instanceof ReadableStream ? raw : streamOfIterable(raw);
+  if (source !== undefined) {
     const chunks = new TransformStream<unknown, Uint8Array>({
       async transform(chunk, controller) {
         controller.enqueue(await loadBytes(read(value.below('chunk', chunk))));
       },
     });
-    return raw.pipeThrough(chunks);
+    return source.pipeThrough(chunks);
   }
   if (/^(Blob|File)$/.test(classOf(raw)) && !('stream' in Object(raw)))
     throw new TypeError("this Blob is an imitation, such as jsdom's; write its bytes instead");

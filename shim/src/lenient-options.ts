@@ -5,8 +5,25 @@
 import { JsonError, JsonValue, type Fields, type JsonPath, type Reader } from './json.ts';
 import { nearest } from './spelling.ts';
 
-/** The options that keep or protect data. A program must not run without one that it has misspelled. */
-const protective = ['disk', 'mounts', 'directory', 'readOnly', 'durability', 'persist', 'policy'];
+/** The options that keep or protect data, with their types. A program must not run without one that it has misspelled. */
+const protective: Readonly<Record<string, string>> = {
+  ...{ disk: 'string', directory: 'string', durability: 'string' },
+  ...{ mounts: 'object', policy: 'object', readOnly: 'boolean', persist: 'boolean' },
+};
+
+/** Ordinary words that only resemble those. */
+const ordinary = [
+  'dist',
+  'desk',
+  'risk',
+  'amounts',
+  'amount',
+  'counts',
+  'rounds',
+  'bounds',
+  'months',
+  'points',
+];
 
 // oxlint-disable-next-line eslint-js/no-restricted-syntax -- they belong to the console
 const warned = new Set<string>();
@@ -67,9 +84,20 @@ export function lenientOptions<Options extends object>(
     }
     const { word, isClose } = nearest(key, Object.keys(fields));
     const hint = isClose ? `did you mean "${word}"?` : `the nearest known one is "${word}"`;
-    if (isClose && protective.includes(word) && Reflect.get(given, word) === undefined)
+    const isEvident = isClose && protective[word] === typeof member.raw && !ordinary.includes(key);
+    if (isEvident && Reflect.get(given, word) === undefined)
       throw member.error(`unknown option; ${hint}`);
     warnOnce(`${caller}: ${member.error(`this unknown option is ignored; ${hint}`).message}`);
   }
   return given;
+}
+
+/** Refuses an argument that lacks a member which the expected object always has. */
+export function requireMember(
+  name: string,
+  given: unknown,
+  member: string,
+  expected: string,
+): void {
+  if (!(member in Object(given))) throw new JsonValue(given, [name]).wrong(expected);
 }

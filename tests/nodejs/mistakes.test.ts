@@ -1,11 +1,21 @@
 /** Ordinary mistakes with the runtime's functions: each works, warns or fails, and names its argument. */
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { createReadStream, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
+import { adapt } from 'backtab/adapt';
 import { Faults, makeImage, network, openDisk, setDiskDirectory, spawn } from 'backtab/node';
-import { simulation } from 'backtab/sim';
+import {
+  checkLinearizability,
+  formatJUnit,
+  formatRemarks,
+  formatReport,
+  formatSummary,
+  keyValueModel,
+  parseHistory,
+  simulation,
+} from 'backtab/sim';
 import { up } from 'backtab/stack';
 import { drivers, runOk } from '../support/sdk.ts';
 import { until } from '../support/until.ts';
@@ -22,6 +32,11 @@ int main(int count, char **words) {
   for (int c; (c = getc(file)) != EOF;) putchar(c);
 }`;
 await runOk(drivers.cc, ['-xc', '-', '-o', program], { stdin: source });
+
+const disk = openDisk('table');
+await disk.write('/file', 'x');
+const net = network('table');
+const sim = await simulation({ nodes: [{ program }] });
 
 /** For what the types would refuse. */
 const wrong = (value: unknown): never => value as never;
@@ -53,32 +68,34 @@ const streamOfContents = () =>
   });
 
 test('files, stdin and disks take bytes in each form, and text', async () => {
-  const disk = openDisk('forms');
+  const own = openDisk('forms');
   for (const data of contents) {
     const node = spawn({ program, args: ['/file'], files: { '/file': data } });
     assert.equal(await text(node.stdout), 'héllo');
-    await disk.write('/file', data);
-    assert.equal(String(Buffer.from(await disk.read('/file'))), 'héllo');
+    await own.write('/file', data);
+    assert.equal(String(Buffer.from(await own.read('/file'))), 'héllo');
   }
   for (const shared of [false, true]) {
     const node = spawn({ program, shared });
     await streamOfContents().pipeTo(node.stdin);
     assert.equal(await text(node.stdout), 'héllo'.repeat(contents.length));
   }
-  await disk.write('/file', streamOfContents());
-  assert.equal((await disk.stat('/file')).size, 6 * contents.length);
-  await disk.close();
+  await own.write('/file', streamOfContents());
+  assert.equal((await own.stat('/file')).size, 6 * contents.length);
+  await own.write('/file', wrong(createReadStream(program)));
+  assert.deepEqual(Buffer.from(await own.read('/file')), readFileSync(program));
+  await own.close();
 });
 
 test('programs and archives have any form of bytes', async () => {
   const bytes = readFileSync(program);
-  const disk = openDisk('archives');
-  await disk.write('/file', 'x');
-  for (const archive of formsOf(await new Response(disk.export()).bytes())) {
-    await disk.import(archive, '/copy');
+  const own = openDisk('archives');
+  await own.write('/file', 'x');
+  for (const archive of formsOf(await new Response(own.export()).bytes())) {
+    await own.import(archive, '/copy');
     assert.notEqual((await makeImage(archive)).size, 0);
   }
-  await disk.close();
+  await own.close();
   writeFileSync(
     join(scratch, 'stack.json'),
     '{"nodes": [{"name": "cat", "program": "given.wasm"}]}',
@@ -113,10 +130,6 @@ test('a misspelled option that keeps or protects data is refused', () => {
   assert.throws(() => network('a', wrong({ polcy: {} })), /"policy"/);
 });
 
-const disk = openDisk('table');
-await disk.write('/file', 'x');
-const net = network('table');
-const sim = await simulation({ nodes: [{ program }] });
 const run = (options: object) => spawn(wrong({ program, args: ['/dev/null'], ...options })).exited;
 const closed = async (socket: { opened: Promise<unknown> }) => await socket.opened.catch(String);
 
@@ -125,6 +138,8 @@ test('any other unknown option gets one warning, with the nearest name', async (
   t.after(() => net.leave());
   const cases: [() => unknown, string][] = [
     [() => run({ agrs: [] }), 'args'],
+    [() => run({ dist: 'build' }), 'disk'],
+    [() => run({ mount: '#app', files: false }), 'mounts'],
     [() => run({ publish: [] }), 'persist'],
     [() => run({ disk: 'both', disks: [] }), 'disk'],
     [() => run({ terminal: { stdot: true } }), 'stdout'],
@@ -223,6 +238,7 @@ test('each wrong argument or option is named, or works', async (t) => {
     ['to', (value) => disk.rename('/file', value), notText],
     ['archive', (value) => disk.import(value), [...notData, 'a.tar']],
     ['archive', makeImage, [...notData, 'a.tar']],
+    ['binary', adapt, [...notData, 'a.wasm']],
     ['network', network, [promise, {}]],
     ['host', (value) => net.waitForListener(value, 80), notText],
     ['port', (value) => net.waitForListener('web', value), [promise, undefined, null, 'http', 0]],
@@ -243,6 +259,13 @@ test('each wrong argument or option is named, or works', async (t) => {
     ['files', (value) => up('stack.json', { files: { a: value } }), notData],
     ['options', simulation, [promise, undefined, null]],
     ['files', (value) => simulation({ nodes: [{ program, files: { '/a': value } }] }), notData],
+    ['run', formatSummary, notText],
+    ['finding', formatReport, notText],
+    ['result', formatRemarks, notText],
+    ['result', (value) => formatJUnit(value, { name: 'a' }), notText],
+    ['text', parseHistory, [...notText, Buffer.from('{}')]],
+    ['operations', (value) => checkLinearizability(value, keyValueModel), notText],
+    ['model', (value) => checkLinearizability([], value), [promise, undefined, {}]],
     ['seeds', (value) => sim.search({ seeds: value }), [promise, '5']],
     ['seed', (value) => sim.run(value), [promise, undefined, '1']],
   ];
@@ -299,4 +322,34 @@ test('a refused connection names the host that was given', async (t) => {
     code: 'ECONNREFUSED',
     message: /srv:7001/,
   });
+});
+
+test('each key of a cluster file is named if it is misspelled or has a wrong value', async () => {
+  const file = join(scratch, 'wrong.json');
+  const problemOf = (cluster: object): Promise<string> => {
+    writeFileSync(file, JSON.stringify(cluster));
+    return up(file).then(
+      (stack) => stack.stop().then(() => 'it has started'),
+      (error: unknown) => String(error).replace(/ .*:\d+:\d+: /, ' '),
+    );
+  };
+  const node = { name: 'a', program: 'cat.wasm' };
+  const silent = [];
+  for (const clusterOf of [
+    (more: object) => ({ nodes: [node], ...more }),
+    (more: object) => ({ nodes: [{ ...node, ...more }] }),
+  ]) {
+    const keys =
+      /known: (.*)\)/.exec(await problemOf(clusterOf({ '?': 0 })))?.[1]?.split(', ') ?? [];
+    assert.ok(keys.length > 10);
+    for (const key of keys) {
+      const misspelled = await problemOf(clusterOf({ [key.toUpperCase()]: 1 }));
+      if (!misspelled.includes(`did you mean "${key}"`)) silent.push(misspelled);
+      for (const value of [null, -1.5, [[null]]]) {
+        const said = await problemOf(clusterOf({ [key]: value }));
+        if (!said.startsWith('ClusterError') || !said.includes(key)) silent.push(`${key}: ${said}`);
+      }
+    }
+  }
+  assert.deepEqual(silent, []);
 });

@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+import { callback, lenientOptions, requireMember, uncheckedFields } from '../lenient-options.ts';
 import { randomId } from '../host/random.ts';
 import { RealHost } from '../host/real-host.ts';
 import { JsonValue } from '../json.ts';
@@ -65,9 +66,21 @@ export interface NativeNodeOptions {
  * @throws TypeError if an option is invalid, or Error if the network cannot be joined.
  */
 export async function joinNatively(
-  { secret, warn, network = DEFAULT_NETWORK, ...node }: NativeNodeOptions,
+  options: NativeNodeOptions,
   server: NatsOptions,
 ): Promise<NativeNode> {
+  const fields = {
+    ...uncheckedFields('network', 'name', 'ip', 'secret'),
+    log: callback,
+    warn: callback,
+  };
+  const {
+    secret,
+    warn,
+    network = DEFAULT_NETWORK,
+    ...node
+  } = lenientOptions('joinNatively', options, fields);
+  requireMember('server', server, 'nats', "an object such as { nats: 'tls://nats.example' }");
   checkName('network', network);
   checkName('name', node.name);
   nodeFields.ip(new JsonValue(node.ip, ['ip']));

@@ -42,17 +42,19 @@ export function watchForFailure(
   const { exited, started } = node;
   const seen = new Set<string>();
   for (const key of ['exited', 'started', 'exports'] as const) {
-    const promise = node[key];
-    Object.defineProperty(node, key, { get: () => (seen.add(key), promise) });
+    let promise: unknown = node[key];
+    Object.defineProperty(node, key, {
+      get: () => (seen.add(key), promise),
+      set(replacement: unknown) {
+        promise = replacement;
+      },
+    });
   }
-  const keys = new Set<string>();
-  const claim = ({ name, ip }: Omit<Place, 'network'>): void => {
-    for (const host of [name, ip]) if (host !== undefined) keys.add(`${place.network}/${host}`);
-    for (const key of keys) failures.delete(key);
-  };
-  claim(place);
+  // A name or an address that the network has chosen soon belongs to another node.
+  const keys = [place.name, place.ip].flatMap((host) => (host ? `${place.network}/${host}` : []));
+  for (const key of keys) failures.delete(key);
   const hasStarted = started.then(
-    (at) => (claim(at), true),
+    () => true,
     () => false,
   );
   void Promise.all([exited, hasStarted]).then(([status, wasRunning]) => {

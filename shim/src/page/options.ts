@@ -100,8 +100,8 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
   readonly shared?: boolean | undefined;
   /** Aborting it calls `kill()`, also after the program has started. */
   readonly signal?: AbortSignal | undefined;
-  /** Set where no user's code gets the node, and so could call its exports. @internal */
-  readonly refusesInterfaces?: boolean;
+  /** Set where backtab itself reports the node's end, and no user's code could call its exports. @internal */
+  readonly isManaged?: boolean;
   /** Whether `files` are durable before the program starts. @internal */
   readonly syncsFiles?: boolean;
   /**

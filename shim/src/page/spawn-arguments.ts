@@ -9,7 +9,7 @@ import type { SpawnOptions } from './options.ts';
 const spawnFields = {
   ...uncheckedFields(...Object.keys(nodeFields), ...Object.keys(startFields)),
   ...uncheckedFields('program', 'files', 'imports', 'console', 'workerUrl'),
-  ...uncheckedFields('refusesInterfaces', 'syncsFiles', 'tunnel', 'relay'),
+  ...uncheckedFields('isManaged', 'syncsFiles', 'tunnel', 'relay'),
   progress: callback,
 };
 
@@ -67,7 +67,7 @@ function checkNested({ args, env, mounts, trace, ...others }: SpawnOptions): voi
 
 function readProgram(program: unknown): SpawnOptions['program'] {
   const value = new JsonValue(program, ['program']);
-  if (typeof program === 'string') return program;
+  if (typeof program === 'string' || program instanceof URL) return program;
   const members = Object(program) as Readonly<Record<string, unknown>>;
   if (typeof members['href'] === 'string') return members['href'];
   // cast: only `adapt` makes such a value.
@@ -88,7 +88,7 @@ export function readSpawnOptions(options: SpawnOptions): SpawnOptions {
     startFields[key](new JsonValue(options[key] ?? undefined, [key]));
   checkNested(options);
   const given = Array.isArray(options.files) && options.files.length === 0 ? {} : options.files;
-  const files = new JsonValue(given ?? {}, ['files'])
+  const files = new JsonValue(given || {}, ['files'])
     .entries()
     .map(
       ([path, data]) => [path, path.endsWith('/') ? new Uint8Array() : readContents(data)] as const,

@@ -118,6 +118,7 @@ export function spawn<World = unknown>(options: SpawnOptions): Node<World> {
   if (signal?.aborted === true) kill();
   signal?.addEventListener('abort', kill);
   void node.exited.then(() => signal?.removeEventListener('abort', kill));
+  if (own.isManaged === true) return node;
   const place = { ...own, network: own.network ?? DEFAULT_NETWORK };
   const title = `the node "${own.name ?? programName(own.program)}"`;
   watchForFailure(node, place, title, () => (node instanceof PageNode ? node.lastErrors : ''));
@@ -130,7 +131,7 @@ function share(options: SpawnOptions): Node {
   const [source, file] = [programSource(options.program), programName(options.program)];
   // The page's address may have changed by the time of a takeover.
   const program = source.kind === 'url' ? source.url : options.program;
-  const own = { ...withAbsoluteUrls(options), program, refusesInterfaces: true };
+  const own = { ...withAbsoluteUrls(options), program, isManaged: true };
   return spawnShared(own, { network, file, spawn });
 }
 
@@ -251,7 +252,7 @@ class PageNode implements Node {
       // cast: `spawn` has converted the other forms of bytes.
       files: (files ?? {}) as Record<string, Uint8Array>,
       syncsFiles: options.syncsFiles,
-      takesInterfaces: placement === undefined && options.refusesInterfaces !== true,
+      takesInterfaces: placement === undefined && options.isManaged !== true,
       natsUrl,
       layerUrls: layerUrls(),
       tunnel: options.tunnel,

@@ -161,7 +161,7 @@ class Session implements PromptSession<object> {
     const options = this.options as unknown as SpawnOptions;
     const node = spawn({
       ...options,
-      refusesInterfaces: true,
+      isManaged: true,
       terminal: true,
       console: this.#owner.terminal.console,
       progress: (message) => this.#owner.report('starting', message),

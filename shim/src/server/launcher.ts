@@ -65,7 +65,9 @@ export function defineServer<Options extends ServerOptions>(
     run: (options) =>
       withPlainBytes(name, options, (plain) => runToEnd(kind, plain)).catch(rethrowWithCode),
     runInTerminal: (session, options) =>
-      runInTerminal(kind, session, options).catch(rethrowWithCode),
+      withPlainBytes(name, options, (plain) => runInTerminal(kind, session, plain)).catch(
+        rethrowWithCode,
+      ),
     spawn: (options) =>
       spawnClient(options, () => withDownloads(() => spawnWithAssets(kind.assets, options))).catch(
         rethrowWithCode,

@@ -33,7 +33,7 @@ export const scalar: Reader<unknown> = (value) => {
 /** Reads the contents of a file. */
 export const textOrBytes: Reader<unknown> = (value) => {
   if (typeof value.raw === 'string' || ArrayBuffer.isView(value.raw)) return value.raw;
-  throw value.wrong('a string, bytes or a Blob');
+  throw value.wrong('a string or a Uint8Array');
 };
 
 /** Reads the contents of files by path. */

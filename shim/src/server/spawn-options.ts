@@ -141,6 +141,7 @@ export async function spawnWithAssets(
   const node = slot.spawn(
     {
       ...options,
+      program: assets.program,
       env: { ...assets.env, ...options.env },
       files: { ...(await packageFiles(assets)), ...options.files },
       mounts: withPackageMounts(assets, options.mounts),

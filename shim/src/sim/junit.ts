@@ -1,4 +1,5 @@
 /** A search as JUnit's XML, which CI services show. */
+import { lenientOptions, requireMember, uncheckedFields } from '../lenient-options.ts';
 import { formatHeadline, formatRemarks, formatReport } from './report.ts';
 import type { SearchResult } from './search.ts';
 
@@ -33,6 +34,13 @@ function attributes(values: Record<string, string | number>): string {
 
 /** Returns a JUnit report in which the search is one test case. */
 export function formatJUnit(result: SearchResult, options: JUnitOptions): string {
+  requireMember('result', result, 'runs', 'the result of search()');
+  requireMember('options', options, 'name', 'an object with a name');
+  lenientOptions(
+    'formatJUnit',
+    options,
+    uncheckedFields('name', 'durationMs', 'failure', 'isSkipped'),
+  );
   const { finding, runs, failedSeeds } = result;
   const { name, durationMs = 0 } = options;
   const time = (durationMs / 1000).toFixed(3);

@@ -1,4 +1,6 @@
 /** The text that tells a person about a failure. */
+import { boolean } from '../json.ts';
+import { lenientOptions, requireMember } from '../lenient-options.ts';
 import { powerLossSections } from './disk/verdict.ts';
 import { formatDuration } from './duration.ts';
 import { excerpt } from './excerpt.ts';
@@ -37,6 +39,7 @@ export function counted(count: number, noun: string): string {
 
 /** One line about a run, which ends with its hash. */
 export function formatSummary(run: RunResult): string {
+  requireMember('run', run, 'seed', 'the result of run()');
   const { seed, failure, timeMs, steps, hash } = run;
   const verdict = failure === undefined ? 'passed' : 'failed';
   const work = `${counted(steps, 'step')}, ${counted(faultKindsOf(run).length, 'fault')}`;
@@ -52,8 +55,10 @@ export function formatReport(
   finding: Finding,
   options: { readonly full?: boolean | undefined } = {},
 ): string {
+  requireMember('finding', finding, 'shrunk', 'the finding of a search');
+  const { full } = lenientOptions('formatReport', options, { full: boolean });
   const sections = [...headlineSections(formatHeadline(finding.shrunk)), ...detailsOf(finding)];
-  return options.full ? sections.map(({ text }) => text).join('\n\n') : fit(sections);
+  return full ? sections.map(({ text }) => text).join('\n\n') : fit(sections);
 }
 
 /** The report for an error, whose headline is whole so that a test can match it. @internal */
@@ -124,14 +129,9 @@ export function formatHeadline({ seed, timeMs, failure }: FailedRun): string {
 }
 
 /** The lines that qualify a search's verdict: crashed children, unreached assertions and what was not tested. */
-export function formatRemarks({
-  runs,
-  childCrashes,
-  uncovered,
-  untested,
-  empty = [],
-  restarts,
-}: SearchResult): string[] {
+export function formatRemarks(result: SearchResult): string[] {
+  requireMember('result', result, 'runs', 'the result of search()');
+  const { runs, childCrashes, uncovered, untested, empty = [], restarts } = result;
   const list = (heading: string, items: readonly string[]): string[] =>
     items.length === 0 ? [] : [heading, ...items.flatMap((item) => wrap(`    ${item}`))];
   const crashes = childCrashes.map(

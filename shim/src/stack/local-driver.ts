@@ -128,7 +128,7 @@ export class LocalDriver implements Driver<NodePlan> {
     const write = (line: string): void => this.#print(name, `${line}\n`);
     const options = {
       ...{ ...fields, program, files, syncsFiles: this.#options.resume !== undefined },
-      refusesInterfaces: true,
+      isManaged: true,
       ...(workerUrl && { workerUrl }),
       ...(trace && { trace: { packages: trace, write } }),
     };

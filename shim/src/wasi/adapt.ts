@@ -4,6 +4,8 @@
  *
  * @packageDocumentation
  */
+import { isBlob, loadBytes, readBinary, viewOf, type BinaryData } from '../bytes.ts';
+import { JsonValue } from '../json.ts';
 import { COMPONENT, examineProgram, ProgramError, type AdaptedProgram } from './program.ts';
 
 export { ProgramError };
@@ -14,8 +16,12 @@ export type { AdaptedProgram };
  *
  * @throws ProgramError if the program cannot run in backtab.
  */
-export function needsAdapting(binary: Uint8Array<ArrayBuffer>): boolean {
-  return examineProgram(binary).kind === 'preview1';
+export function needsAdapting(binary: ArrayBuffer | ArrayBufferView): boolean {
+  const bytes = viewOf(binary);
+  if (bytes === undefined)
+    throw new JsonValue(binary, ['binary']).wrong('an ArrayBuffer or a view of one');
+  // cast: it only reads them.
+  return examineProgram(bytes as Uint8Array<ArrayBuffer>).kind === 'preview1';
 }
 
 /**
@@ -26,12 +32,13 @@ export function needsAdapting(binary: Uint8Array<ArrayBuffer>): boolean {
  * @throws ProgramError if the program cannot run in backtab.
  */
 export function adapt(
-  binary: Uint8Array<ArrayBuffer>,
+  binary: BinaryData,
   loadPreview1Adapter?: () => Promise<Uint8Array>,
 ): Promise<AdaptedProgram>;
-export function adapt(binary: Uint8Array<ArrayBuffer>): Promise<AdaptedProgram> {
-  return new Promise((resolve) => {
-    examineProgram(binary);
-    resolve({ kind: 'adapted', glue: '', modules: { [COMPONENT]: new Uint8Array(binary) } });
-  });
+export async function adapt(binary: BinaryData): Promise<AdaptedProgram> {
+  const data = readBinary(new JsonValue(binary, ['binary']));
+  // The caller may change its bytes as soon as this call returns.
+  const copy = new Uint8Array(isBlob(data) ? await loadBytes(data) : data);
+  examineProgram(copy);
+  return { kind: 'adapted', glue: '', modules: { [COMPONENT]: copy } };
 }

@@ -54,6 +54,8 @@ export class Session {
       network,
       carrier: 'auto',
     });
+    // `ask` reports a client that has lost its server.
+    void this.#process.exited;
     void this.#process.stderr.pipeTo(new WritableStream()).catch(() => undefined);
     this.#input = this.#process.stdin.getWriter();
     this.#input.closed.catch(() => undefined);

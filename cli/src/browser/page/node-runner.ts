@@ -204,7 +204,7 @@ export class NodeRunner {
         message.files.map(({ path }, index) => [path, files[index] ?? new Uint8Array()]),
       ),
       progress: (text) => this.#send({ type: 'progress', node: message.node, message: text }),
-      refusesInterfaces: true,
+      isManaged: true,
       ...(size && {
         console: {
           ...size,

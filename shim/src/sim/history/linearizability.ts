@@ -2,6 +2,7 @@
  * The search of Wing and Gong, with Lowe's memory of visited states ("Testing for linearizability",
  * 2017). raft-sim has the same for native programs, with models in C++.
  */
+import { lenientOptions, requireMember, uncheckedFields } from '../../lenient-options.ts';
 
 /** What an object does if its operations come one at a time. States and outputs are compared as JSON. */
 export interface SequentialModel<State, Input, Output> {
@@ -52,8 +53,15 @@ const shown = { operations: 12, states: 4, characters: 100 };
 export function checkLinearizability<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   model: SequentialModel<State, Input, Output>,
-  { maxStates = MOST_STATES }: { readonly maxStates?: number } = {},
+  options: { readonly maxStates?: number } = {},
 ): Linearizability {
+  requireMember('operations', operations, 'flatMap', 'an array');
+  requireMember('model', model, 'apply', 'a model such as keyValueModel');
+  const { maxStates = MOST_STATES } = lenientOptions(
+    'checkLinearizability',
+    options,
+    uncheckedFields('maxStates'),
+  );
   const wrong = operations.find(({ start, end = Infinity }) => !(start <= end));
   if (wrong !== undefined) throw new TypeError(`${describe(wrong)} does not start before its end`);
   // The command also runs in releases of Node.js that lack Map.groupBy and toSorted.

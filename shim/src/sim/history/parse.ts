@@ -1,4 +1,5 @@
 /** Reads the histories that Jepsen and its relatives record, with one event on each line. */
+import { JsonValue, string } from '../../json.ts';
 import { messageOf } from '../../thrown.ts';
 import type { KeyValue, KeyValueInput, KeyValueOutput } from './key-value.ts';
 import type { Operation } from './linearizability.ts';
@@ -18,6 +19,7 @@ const TOKEN = /[[\]{}()]|"(?:[^"\\]|\\.)*"|[^\s,[\]{}()"]+|"/g;
  * @throws SyntaxError with the number of a line that cannot be read, or if there is no event.
  */
 export function parseHistory(text: string): Operation<KeyValueInput, KeyValueOutput>[] {
+  string(new JsonValue(text, ['text']));
   const operations = new Map<number, Operation<KeyValueInput, KeyValueOutput>>();
   const pending = new Map<unknown, { input: KeyValueInput; start: number }>();
   const processes = new Set<unknown>();
