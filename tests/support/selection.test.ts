@@ -35,6 +35,7 @@ test('a path selects the tests below it, in each browser that runs them', () => 
   assert.deepEqual(chosen('./tests/durability/crash/browser-kills.test.ts'), [
     'crash-chromium tests/durability/crash/browser-kills.test.ts',
     'crash-firefox tests/durability/crash/browser-kills.test.ts',
+    'crash-sqlite tests/durability/crash/browser-kills.test.ts',
   ]);
   assert.deepEqual(
     chosen('raft-wasm/tests/redis/'),
