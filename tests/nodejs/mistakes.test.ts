@@ -113,7 +113,7 @@ test('programs and archives have any form of bytes', async () => {
     const stack = await up(join(scratch, 'stack.json'), { files: { 'given.wasm': form } });
     assert.equal(await stack.exited, 0);
     const nodes = [{ program: form, args: ['/file'], files: { '/file': new Blob(['x']) } }];
-    assert.equal((await (await simulation({ nodes })).run(1)).failure, undefined);
+    assert.equal((await (await simulation({ nodes: wrong(nodes) })).run(1)).failure, undefined);
   }
 });
 

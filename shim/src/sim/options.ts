@@ -1,5 +1,5 @@
 /** The description of a simulation, and what in it cannot be deterministic. */
-import { isBinary, type BinaryData } from '../bytes.ts';
+import { isBinary } from '../bytes.ts';
 import { nodeFieldsOf, readNode, type NodeDescription } from '../common/description.ts';
 import type { placeKeys } from '../common/option-keys.ts';
 import { integer, JsonValue, list, oneOf } from '../json.ts';
@@ -33,7 +33,7 @@ export interface SimMount {
   /** Any name makes it a disk that survives restarts. Without this or `archive`, each restart empties it. */
   readonly disk?: string;
   /** An image or tar archive, or its URL or path. It is read-only. */
-  readonly archive?: BinaryData | string | URL;
+  readonly archive?: Uint8Array | string | URL;
   /** Whether writes fail with `EROFS`. */
   readonly readOnly?: boolean;
 }
@@ -43,11 +43,11 @@ export interface SimNodeOptions extends Partial<SpawnFields> {
   /** The host name. The default is `node-1` for the first node, and so on. */
   readonly name?: string;
   /** The program, or its URL. In Node.js, a string can also be a path. */
-  readonly program: BinaryData | string | URL;
+  readonly program: Uint8Array | string | URL;
   /** Tar archives, plain or gzipped, or their URLs, by the directory to unpack each into. `files` follow them. */
-  readonly unpack?: Readonly<Record<string, BinaryData | string | URL>>;
+  readonly unpack?: Readonly<Record<string, Uint8Array | string | URL>>;
   /** Files by absolute path: their contents, or a URL to read them from. A path that ends in `/` is a directory. */
-  readonly files?: Readonly<Record<string, BinaryData | string | URL>>;
+  readonly files?: Readonly<Record<string, Uint8Array | string | URL>>;
   /** A name for its disk at `/`. It starts with what a node that has exited has left on a disk of that name. */
   readonly disk?: string | undefined;
   /** More file systems. */
