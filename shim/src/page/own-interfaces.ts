@@ -24,7 +24,8 @@ export class OwnInterfaces {
   constructor(imports: unknown, post: PostCall) {
     this.#imports = imports;
     this.#post = post;
-    this.exports.catch(() => undefined);
+    // `catch` would pass the exports on to another promise, which would call an export named `then`.
+    void Promise.allSettled([this.exports]);
   }
 
   /** Answers the worker's description. A problem ends the node. */
