@@ -1,4 +1,5 @@
 /** The entry of MariaDB's client, which is a file of its own in the package. */
+import { checks } from 'backtab/server';
 import { boundariesOf } from '../shared/client/boundaries.ts';
 import { Connector } from '../shared/client/connector.ts';
 import type { Endpoint } from '../shared/client/endpoint.ts';
@@ -49,11 +50,11 @@ export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
   async function query(
     sql: string,
     params?: readonly unknown[],
-    options: Types.QueryOptions = {},
+    given?: Types.QueryOptions,
   ): Promise<Result> {
     // These are the arguments of `scripts.map(server.query)`.
-    if (typeof params === 'number' && Array.isArray(options)) return await query(sql);
-    checkQuery(sql, params ?? [], options);
+    if (typeof params === 'number' && Array.isArray(given)) return await query(sql);
+    const options = checkQuery(sql, params ?? [], given);
     // A script gives up its turn as soon as it has begun.
     const [result] = await session.turns.take(async (): Promise<[Result | Promise<Result>]> => {
       const isScript = params === undefined && !session.isInTransaction;
@@ -95,7 +96,7 @@ function poolOf(pool: Pool<MariaDBConnection>): Types.Pool {
   const lend = lender(pool, asMysql2);
   return {
     query: async (...args) => await (await take()).queryOnce(...args),
-    async transaction(work, options = {}) {
+    async transaction(work, options) {
       const begin = beginningOf(options);
       return await (await take()).transact(work, begin);
     },
@@ -112,7 +113,9 @@ function poolOf(pool: Pool<MariaDBConnection>): Types.Pool {
   };
 }
 
-function beginningOf(options: Types.TransactionOptions): string {
+function beginningOf(given: Types.TransactionOptions | undefined): string {
+  const fields = checks.uncheckedFields('isolationLevel', 'accessMode', 'withConsistentSnapshot');
+  const options = checks.lenientOptions('transaction', given, fields);
   const { isolationLevel: level, accessMode, withConsistentSnapshot } = options;
   if (![level, accessMode].every((words) => /^[a-z ]*$/i.test(words ?? '')))
     throw new TypeError(

@@ -1,5 +1,5 @@
 /** The entry of PostgreSQL's client, which is a file of its own in the package. */
-import { bytesOf } from 'backtab/server';
+import { bytesOf, checks } from 'backtab/server';
 import { Connector } from '../shared/client/connector.ts';
 import type { Endpoint } from '../shared/client/endpoint.ts';
 import { Lease, lender } from '../shared/client/lease.ts';
@@ -32,7 +32,11 @@ export function clientOf(endpoint: Endpoint): Types.PostgresClient {
         const lease = await take();
         return await lease.queryOnce(...args);
       },
-      async transaction(work) {
+      async transaction(work, ...more: unknown[]) {
+        if (checks.classOf(more[0]) === 'Object')
+          checks.warnOnce(
+            'transaction: its options are ignored; run SET TRANSACTION in it instead',
+          );
         const lease = await take();
         return await watch.transaction(lease.connection.pid, lease.transact(work));
       },
@@ -55,7 +59,7 @@ export function clientOf(endpoint: Endpoint): Types.PostgresClient {
         await subscriptions.settled;
         return await watch.query(session.run(...args));
       }),
-    transaction: (work) => session.turns.idle.then(() => transaction(work)),
+    transaction: (...args) => session.turns.idle.then(() => transaction(...args)),
     async listen(channel, callback, options) {
       // The server would truncate a longer name.
       if (typeof channel !== 'string' || !/^[^\0]+$/.test(channel) || bytesOf(channel).length > 63)

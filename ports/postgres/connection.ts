@@ -1,5 +1,5 @@
 /** One connection of the client, on the protocol library of the driver `pg`. */
-import { binary } from 'backtab/server';
+import { binary, checks, JsonValue } from 'backtab/server';
 import type * as Messages from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
 import { serialize } from 'pg-protocol/dist/serializer.js';
@@ -9,7 +9,7 @@ import { loginIn } from '../shared/client/endpoint.ts';
 import { coded, codeOf, outcomeUnknown, rolledBack } from '../shared/client/errors.ts';
 import { shaped, type SqlConnection } from '../shared/client/sql-session.ts';
 import type { Subscriber } from '../shared/client/subscriptions.ts';
-import { bufferOf, classOf } from '../shared/client/values.ts';
+import { bufferOf } from '../shared/client/values.ts';
 import type { Wire } from '../shared/client/wire.ts';
 import type { QueryOptions, QueryResult } from './client-types.ts';
 import { identifier, INVALID_PASSWORD, logIn, PostgresError, saslPrep } from './protocol.ts';
@@ -258,13 +258,7 @@ function errorOf(received: Omit<Messages.DatabaseError, 'name'>): Error {
 
 async function inputOf({ input }: QueryOptions): Promise<Buffer | undefined> {
   if (input === undefined) return undefined;
-  if (typeof input === 'string') return bufferOf(new TextEncoder().encode(input));
-  // cast: its class.
-  const bytes = bufferOf(
-    /^(Blob|File)$/.test(classOf(input)) ? await (input as Blob).arrayBuffer() : input,
-  );
-  if (bytes === undefined) throw new TypeError('input must be a string, a Uint8Array or a Blob');
-  return bytes;
+  return bufferOf(await checks.loadBytes(checks.readContents(new JsonValue(input, ['input']))));
 }
 
 /** The server holds each message in memory, so it gets a megabyte at a time. */

@@ -1,4 +1,6 @@
+import type { BinaryData } from 'backtab';
 import {
+  checks,
   JsonValue,
   read,
   textOf,
@@ -47,11 +49,11 @@ export interface PostgresOptions extends ServerOptions {
 }
 
 /** What a client program gets beside its arguments. */
-export interface ClientOptions {
+export interface ClientOptions<Bytes = Uint8Array> {
   /** Its standard input. */
-  readonly input?: string | Uint8Array;
+  readonly input?: string | Bytes;
   /** The files that it finds, by absolute path. It runs in `/`. */
-  readonly files?: Files;
+  readonly files?: Readonly<Record<string, string | Bytes>>;
 }
 
 /**
@@ -60,17 +62,15 @@ export interface ClientOptions {
  */
 export interface PostgresServer extends Server, PostgresClient {
   /** Runs psql, such as `psql(['-Atc', 'select 1'])`, and resolves to its output. It stops at an error. */
-  psql(args: readonly string[], options?: ClientOptions): Promise<string>;
+  psql(args: readonly string[], options?: ClientOptions<BinaryData>): Promise<string>;
   /** Runs pg_dump, such as `pgDump(['--format=custom'])`, and resolves to the dump. */
   pgDump(args?: readonly string[]): Promise<Uint8Array<ArrayBuffer>>;
   /** Runs pg_restore on a dump in the custom or tar format. */
-  pgRestore(dump: Uint8Array, args?: readonly string[]): Promise<void>;
+  pgRestore(dump: BinaryData, args?: readonly string[]): Promise<void>;
 }
 
 const readClientOptions = read.object({
-  input: read.optional((value) => {
-    if (!ArrayBuffer.isView(value.raw)) read.string(value);
-  }),
+  input: read.optional(checks.readContents),
   files: read.optional(read.files),
 });
 
@@ -82,11 +82,14 @@ export async function start(options: PostgresOptions = {}): Promise<PostgresServ
     name: ClientName,
     first: string[],
     args: unknown,
-    given: ClientOptions = {},
+    given: ClientOptions<BinaryData> = {},
   ) => {
     const words = [...first, ...read.list(read.string)(new JsonValue(args, ['args']))];
-    readClientOptions(new JsonValue(given, ['options']));
-    return await runClient(name, words, targetOf(postgres, options, env), given);
+    // cast: the bytes are converted.
+    return await checks.withPlainBytes(given as ClientOptions, (plain) => {
+      readClientOptions(new JsonValue(plain, ['options']));
+      return runClient(name, words, targetOf(postgres, options, env), plain);
+    });
   };
   return {
     ...withLazyClient<PostgresClient>(
@@ -97,7 +100,7 @@ export async function start(options: PostgresOptions = {}): Promise<PostgresServ
     psql: async (args, given) => textOf(await run('psql', ['--set=ON_ERROR_STOP=1'], args, given)),
     pgDump: (args = []) => run('pg_dump', [], args),
     async pgRestore(dump, args = []) {
-      if (!ArrayBuffer.isView(dump)) throw new JsonValue(dump, ['dump']).wrong('a Uint8Array');
+      checks.readBinary(new JsonValue(dump, ['dump']));
       // A file, unlike standard input, can be restored in parallel.
       await run('pg_restore', ['--dbname=', '/dump'], args, { files: { '/dump': dump } });
     },

@@ -4,7 +4,7 @@ import type { ListenOptions } from '../shared/client/types.ts';
 export type { ListenOptions };
 
 /** An argument of a command. A typed array is sent as its bytes. */
-export type Argument = string | number | bigint | ArrayBufferView | ArrayBuffer;
+export type Argument = string | number | bigint | ArrayBufferView | ArrayBuffer | Blob;
 
 /**
  * A reply in the protocol RESP2, so a hash is a flat array. A string that is not UTF-8 is a `Uint8Array`, and an

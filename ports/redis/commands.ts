@@ -1,7 +1,6 @@
 /** What the client has to know of a command before it sends it. */
-import { textOf } from 'backtab/server';
+import { checks, textOf } from 'backtab/server';
 import { coded } from '../shared/client/errors.ts';
-import { classOf } from '../shared/client/values.ts';
 import type { Words } from './connection.ts';
 
 /** One of a command's words, in upper case. */
@@ -32,12 +31,10 @@ export function wordsOf(args: readonly unknown[]): Words {
 
 function wordOf(value: unknown, index: number): string | Uint8Array {
   if (['string', 'number', 'bigint'].includes(typeof value)) return String(value);
-  if (ArrayBuffer.isView(value))
-    return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
-  // cast: its class.
-  if (classOf(value) === 'ArrayBuffer') return new Uint8Array(value as ArrayBuffer);
+  const bytes = checks.viewOf(value);
+  if (bytes !== undefined) return bytes;
   throw new TypeError(
-    `argument ${index} is of the type ${classOf(value)}; give a string, a number or bytes`,
+    `argument ${index} is of the type ${checks.classOf(value)}; give a string, a number or bytes`,
   );
 }
 

@@ -2,6 +2,7 @@ import type { Connector } from '../shared/client/connector.ts';
 import { loginIn } from '../shared/client/endpoint.ts';
 import { codeOf, rolledBack } from '../shared/client/errors.ts';
 import { Turns } from '../shared/client/turns.ts';
+import { withBlobsRead } from '../shared/client/values.ts';
 import { isBlocking, keywordOf, wordsOf } from './commands.ts';
 import { RedisConnection, type Words } from './connection.ts';
 
@@ -49,7 +50,7 @@ export class RedisSession {
       const generation = this.#connector.endpoint.generation?.();
       if (generation !== this.#generation && !this.#connection?.wire.isOpen) this.#reset();
       this.#generation = generation;
-      return await this.#dispatch(this.#checked(args));
+      return await this.#dispatch(this.#checked(await withBlobsRead(args)));
     });
     return await reply;
   }

@@ -1,11 +1,12 @@
 /** Reads bytes in each of the forms in which callers have them. */
-import type { JsonValue } from './json.ts';
+import { JsonValue } from './json.ts';
 
 /** Bytes in any usual form. A `File` is a `Blob`. Of a typed array, the bytes count, not the elements. */
 export type BinaryData = ArrayBufferLike | ArrayBufferView | Blob;
 
 /** Not `instanceof`, because frames and test runners have their own classes. */
-const classOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
+export const classOf = (value: unknown): string =>
+  Object.prototype.toString.call(value).slice(8, -1);
 
 /** The bytes of a buffer or of any view, without a copy. Undefined for other values. */
 export function viewOf(value: unknown): Uint8Array | undefined {
@@ -15,6 +16,13 @@ export function viewOf(value: unknown): Uint8Array | undefined {
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   // cast: as above.
   return classOf(value).endsWith('ArrayBuffer') ? new Uint8Array(value as ArrayBuffer) : undefined;
+}
+
+/** As {@link viewOf}, for the argument of a function that cannot wait for a Blob. */
+export function requireView(name: string, value: unknown): Uint8Array {
+  const bytes = viewOf(value);
+  if (bytes === undefined) throw new JsonValue(value, [name]).wrong('an ArrayBuffer or a view');
+  return bytes;
 }
 
 /** Whether a value is a `Blob` or a `File` that can be read. */

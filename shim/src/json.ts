@@ -105,10 +105,21 @@ export type Members<F extends Fields> = {
   readonly [K in keyof F as undefined extends Result<F[K]> ? K : never]?: NonNullable<Result<F[K]>>;
 };
 
+/** Readers are public, and a caller may give one the data itself. */
+function rawOf(value: JsonValue): unknown {
+  if ('wrong' in Object(value)) return value.raw;
+  throw new JsonValue(value, ['value']).wrong('a JsonValue, such as new JsonValue(data)');
+}
+
+function checkReader(name: string, read: unknown): void {
+  if (typeof read !== 'function') throw new JsonValue(read, [name]).wrong('a reader');
+}
+
 /** Reads a string. */
 export const string: Reader<string> = (value) => {
-  if (typeof value.raw !== 'string') throw value.wrong('a string');
-  return value.raw;
+  const raw = rawOf(value);
+  if (typeof raw !== 'string') throw value.wrong('a string');
+  return raw;
 };
 
 /** A string of a certain form. @param expected - says in words which */
@@ -122,13 +133,14 @@ export function stringOf(expected: string, isOfForm: (text: string) => boolean):
 
 /** Reads a boolean. */
 export const boolean: Reader<boolean> = (value) => {
-  if (typeof value.raw !== 'boolean') throw value.wrong('true or false');
-  return value.raw;
+  const raw = rawOf(value);
+  if (typeof raw !== 'boolean') throw value.wrong('true or false');
+  return raw;
 };
 
 /** Reads a non-negative safe integer. */
 export const integer: Reader<number> = (value) => {
-  const { raw } = value;
+  const raw = rawOf(value);
   if (typeof raw !== 'number' || !Number.isSafeInteger(raw) || raw < 0) {
     throw value.wrong('a non-negative integer');
   }
@@ -138,7 +150,10 @@ export const integer: Reader<number> = (value) => {
 /** Returns a reader that accepts one of the given strings. */
 export function oneOf<const T extends string>(...choices: readonly T[]): Reader<T> {
   return (value) => {
-    const found = choices.find((choice) => choice === value.raw);
+    const raw = rawOf(value);
+    const found = choices.find((choice) => choice === raw);
+    if (Array.isArray(choices[0]))
+      throw new JsonValue(choices[0], ['choices', 0]).wrong('a string');
     if (found === undefined) throw value.wrong(`one of ${choices.join(', ')}`);
     return found;
   };
@@ -146,22 +161,31 @@ export function oneOf<const T extends string>(...choices: readonly T[]): Reader<
 
 /** Returns a reader of an array. */
 export function list<T>(item: Reader<T>): Reader<readonly T[]> {
+  checkReader('item', item);
   return (value) => {
-    if (!Array.isArray(value.raw)) throw value.wrong('an array');
-    return value.raw.map((raw: unknown, index) => item(value.below(index, raw)));
+    const all = rawOf(value);
+    if (!Array.isArray(all)) throw value.wrong('an array');
+    return all.map((raw: unknown, index) => item(value.below(index, raw)));
   };
 }
 
 /** An object with keys of any name. */
 export function dictionary<T>(item: Reader<T>): Reader<Readonly<Record<string, T>>> {
-  return (value) => Object.fromEntries(value.entries().map(([key, member]) => [key, item(member)]));
+  checkReader('item', item);
+  return (value) => Object.fromEntries(entriesOf(value).map(([key, each]) => [key, item(each)]));
+}
+
+function entriesOf(value: JsonValue): [string, JsonValue][] {
+  rawOf(value);
+  return value.entries();
 }
 
 /** Returns a reader that also accepts a missing value, and then returns `absent` or `undefined`. */
 export function optional<T>(read: Reader<T>): Reader<T | undefined>;
 export function optional<T>(read: Reader<T>, absent: T): Reader<T>;
 export function optional<T>(read: Reader<T>, absent?: T): Reader<T | undefined> {
-  return (value) => (value.raw === undefined ? absent : read(value));
+  checkReader('read', read);
+  return (value) => (rawOf(value) === undefined ? absent : read(value));
 }
 
 /**
@@ -169,8 +193,10 @@ export function optional<T>(read: Reader<T>, absent?: T): Reader<T | undefined> 
  * key in the result.
  */
 export function object<F extends Fields>(fields: F): Reader<Members<F>> {
+  for (const [key, { raw }] of new JsonValue(fields, ['fields']).entries())
+    checkReader(`fields.${key}`, raw);
   return (value) => {
-    const entries = new Map(value.entries());
+    const entries = new Map(entriesOf(value));
     for (const [key, { path }] of entries) {
       if (Object.hasOwn(fields, key)) continue;
       const known = Object.keys(fields).join(', ');
@@ -189,6 +215,7 @@ export function without<F extends Fields, K extends keyof F & string>(
   fields: F,
   ...keys: readonly K[]
 ): Omit<F, K> {
+  new JsonValue(fields, ['fields']).entries();
   const rest = Object.entries(fields).filter(([key]) => !keys.some((each) => each === key));
   // cast: fromEntries forgets the keys' types.
   return Object.fromEntries(rest) as Omit<F, K>;
@@ -204,9 +231,9 @@ export type Message<M extends Messages> = {
 
 /** Returns a reader of a discriminated union, whose variants are identified by the member `type`. */
 export function message<M extends Messages>(messages: M): Reader<Message<M>> {
-  const readType = oneOf(...Object.keys(messages));
+  const readType = oneOf(...new JsonValue(messages, ['messages']).entries().map(([key]) => key));
   return (value) => {
-    const given = new Map(value.entries()).get('type');
+    const given = new Map(entriesOf(value)).get('type');
     const type = readType(given ?? value.below('type', undefined));
     // cast: as `type` says, which the compiler cannot follow.
     return object({ type: readType, ...messages[type] })(value) as unknown as Message<M>;

@@ -179,3 +179,4 @@ export { withOwnVariables } from './test-runners/own-variables.ts';
 export type { NativeCommand, NativeProcess, NativeStream } from './wasi/exec/native-process.ts';
 export { mainModuleOf, type ModulePlace } from './wasi/processes/image.ts';
 export { nodeFieldsOf } from './common/description.ts';
+export { uncheckedFields } from './lenient-options.ts';

@@ -2,9 +2,9 @@
 import { readRelayed, RELAY_PROTOCOL } from './relay.ts';
 
 /** Replaces the credentials and the query of every URL in a text with `***`. */
-export function hideCredentials(text: string): string {
+export function hideCredentials(text: string | URL): string {
   return (
-    text
+    String(text)
       // A password may contain spaces and quotes, so only a line end or another URL ends it.
       .replaceAll(/\b((?:wss?|nats|tls):\/\/)(?:(?!:\/\/).)*@/gi, '$1***@')
       // Other URLs often have an `@` in their paths. A colon that starts no port starts a password.

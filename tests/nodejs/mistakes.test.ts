@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { createReadStream, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { test, type TestContext } from 'node:test';
+import { test } from 'node:test';
 import { adapt } from 'backtab/adapt';
 import { Faults, makeImage, network, openDisk, setDiskDirectory, spawn } from 'backtab/node';
 import {
@@ -17,6 +17,16 @@ import {
   simulation,
 } from 'backtab/sim';
 import { up } from 'backtab/stack';
+import {
+  assertNamed,
+  formsOf,
+  linesOf,
+  notData,
+  notText,
+  promise,
+  wrong,
+  type Row,
+} from '../support/mistakes.ts';
 import { drivers, runOk } from '../support/sdk.ts';
 import { until } from '../support/until.ts';
 import { scratchDirectory } from './support.ts';
@@ -37,25 +47,6 @@ const disk = openDisk('table');
 await disk.write('/file', 'x');
 const net = network('table');
 const sim = await simulation({ nodes: [{ program }] });
-
-/** For what the types would refuse. */
-const wrong = (value: unknown): never => value as never;
-
-function linesOf(t: TestContext, method: 'warn' | 'error'): string[] {
-  const lines: string[] = [];
-  t.mock.method(console, method, (line: string) => lines.push(line));
-  return lines;
-}
-
-/** The same bytes, whose number must be even, in each form. */
-function formsOf(bytes: Uint8Array): (ArrayBufferLike | ArrayBufferView | Blob)[] {
-  const { buffer } = Uint8Array.from([0, 0, ...bytes]);
-  const shared = new SharedArrayBuffer(bytes.length);
-  new Uint8Array(shared).set(bytes);
-  const copy = buffer.slice(2);
-  const views = [new DataView(buffer, 2), new Uint16Array(buffer, 2), Buffer.from(buffer, 2)];
-  return [copy, shared, ...views, new Blob([copy]), new File([copy], 'name')];
-}
 
 const contents = [...formsOf(new TextEncoder().encode('héllo')), 'héllo'];
 
@@ -166,14 +157,9 @@ test('any other unknown option gets one warning, with the nearest name', async (
 });
 
 test('each wrong argument or option is named, or works', async (t) => {
-  const warnings = linesOf(t, 'warn');
   t.after(() => net.leave());
   const faults = new Faults('table');
   t.after(() => faults.close());
-  const promise = Promise.resolve('x');
-  const never = [promise, () => undefined];
-  const notText = [...never, undefined, null, 5, {}];
-  const notData = [...never, undefined, null, 5, {}, [1, 2]];
   const stdin = (chunk: never) => {
     const node = spawn({ program });
     return node.stdin
@@ -186,7 +172,6 @@ test('each wrong argument or option is named, or works', async (t) => {
     (value) => run({ [key]: value }),
     values,
   ];
-  type Row = [name: string, call: (value: never) => unknown, values: unknown[]];
   const table: Row[] = [
     ['options', spawn, [promise, undefined, null, program]],
     ofSpawn('program', ...notData),
@@ -247,12 +232,18 @@ test('each wrong argument or option is named, or works', async (t) => {
       (value) => net.waitForListener('web', 80, { signal: value }),
       [new AbortController()],
     ],
+    ['host', (value) => net.url(value, 80), notText],
+    ['port', (value) => net.url('web', value), [promise, undefined, null, 'http']],
+    ['options', (value) => net.url('web', 80, value), [promise]],
     ['node', (value) => net.processes(value), notText],
     ['remoteAddress', (value) => new net.TCPSocket(value, 80), notText],
     ['remotePort', (value) => new net.TCPSocket('web', value), [promise, undefined, '80']],
     ['localAddress', (value) => new net.TCPServerSocket(value), notText],
     ['remoteAddress', (value) => new net.UDPSocket(value), [undefined, null]],
     ['disk', (value) => faults.disk(value, {}), notText],
+    ['heal: a', (value) => faults.heal(value), [promise, null]],
+    ['node', (value) => faults.unfreeze(value), notText],
+    ['node', (value) => faults.freeze(value), notText],
     ['delay', (value) => faults.delay('a', 'b', value), [promise, '5']],
     ['file', up, notText],
     ['signal', (value) => up('stack.json', { signal: value }), [new AbortController(), promise]],
@@ -269,20 +260,45 @@ test('each wrong argument or option is named, or works', async (t) => {
     ['seeds', (value) => sim.search({ seeds: value }), [promise, '5']],
     ['seed', (value) => sim.run(value), [promise, undefined, '1']],
   ];
-  const silent = [];
-  for (const [name, call, values] of table) {
-    for (const [index, value] of values.entries()) {
-      const said = await Promise.resolve()
-        .then(() => call(wrong(value)))
-        .then(() => warnings.splice(0).join(), String);
-      const isEngines =
-        /Cannot (read|destructure)|is not (a function|iterable)|ERR_INVALID|Received/.test(said);
-      if (isEngines || !said.includes(name))
-        silent.push(`${name} ${index} of ${String(call)}: ${said}`);
-    }
-  }
-  assert.deepEqual(silent, []);
+  await assertNamed(t, table);
   assert.equal(String(Buffer.from(await disk.read('/file'))), 'x');
+});
+
+test('a call after the end works, or says what has ended', async (t) => {
+  const node = spawn({ program, args: ['/dev/null'] });
+  await node.exited;
+  const faults = new Faults('table');
+  faults.close();
+  writeFileSync(join(scratch, 'ended.json'), '{"nodes": [{"name": "cat", "program": "cat.wasm"}]}');
+  const stack = await up(join(scratch, 'ended.json'));
+  await stack.stop();
+  await assertNamed(t, [
+    ['has ended', () => node.stdin.getWriter().write('x'), [0]],
+    ['has ended', () => node.publish(80), [0]],
+    ['closed', () => faults.cut('a', 'b'), [0]],
+    ['stopped', () => stack.start('cat'), [0]],
+    ['node', (value) => stack.state(value), [...notText, 'dog']],
+    ['node', (value) => stack.kill(value), [...notText, 'dog']],
+    ['node', (value) => stack.start(value), [...notText, 'dog']],
+    ['signal', (value) => node.kill(value), [9, 'TERM']],
+    ['columns', (value) => node.resize(value, 24), [promise, '80', undefined]],
+  ]);
+  node.kill();
+  node.resize(80, 24);
+  stack.kill('cat');
+  await stack.stop();
+  assert.equal(stack.state('cat'), 'exited');
+
+  const own = openDisk('closed');
+  await own.close();
+  await own.write('/file', 'x');
+  assert.equal((await own.stat('/file')).size, 1);
+  const left = network('left');
+  await left.leave();
+  const listener = new left.TCPServerSocket('0.0.0.0');
+  await listener.opened;
+  await left.leave();
+  await listener.close().catch(() => undefined);
 });
 
 test('a failure is logged with the end of stderr, unless it is observed', async (t) => {

@@ -27,7 +27,7 @@ export async function post(url: string, method = 'POST'): Promise<unknown> {
   return await response.json();
 }
 
-/** Runs the tool until the result is disposed of. It must then succeed without a message. */
+/** Runs the tool until the result is disposed of. It must then succeed, with only the `expected` messages. */
 export async function lending(cwd: string, ...words: string[]) {
   const command = ['sh', '-c', 'echo $BACKTAB_URL ${DATABASE_URL:-$REDIS_URL}; cat'];
   const child = spawn(process.execPath, [backtabCommand, 'with', ...words, '--', ...command], {
@@ -36,15 +36,19 @@ export async function lending(cwd: string, ...words: string[]) {
   const result = Promise.all([text(child.stderr), once(child, 'exit')]);
   const [base = '', shared = ''] = (await firstLine(child.stdout)).split(' ');
   if (base === '') assert.fail((await result)[0]);
+  const expected: RegExp[] = [];
   return {
     base,
+    expected,
     /** The URL of the command's own server. */
     shared,
     // cast: the answer to this request.
     lease: async (pid = process.pid) => (await post(`${base}/leases?pid=${pid}`)) as Lease,
     async [Symbol.asyncDispose]() {
       child.stdin.end();
-      assert.deepEqual(await result, ['', [0, null]]);
+      const [errors, exit] = await result;
+      assert.match(errors, RegExp(`^${expected.map(({ source }) => `.*${source}.*\n`).join('')}$`));
+      assert.deepEqual(exit, [0, null]);
     },
   };
 }

@@ -3,7 +3,7 @@ import { report } from '../common/output/report.ts';
 import { randomBytes } from 'node:crypto';
 import type { ServerResponse } from 'node:http';
 import { object, oneOf, optional, type Reader } from '../../../shim/src/nodejs/description.ts';
-import { RULES_VARIABLE, type Loan } from '../../../shim/src/tool.ts';
+import { RULES_VARIABLE, uncheckedFields, type Loan } from '../../../shim/src/tool.ts';
 import type { Admission } from './admission.ts';
 import { watchHolder } from './holder.ts';
 import { Refusal, type Call } from './http.ts';
@@ -136,9 +136,8 @@ async function act(
     throw new Refusal(404, `a lease has only the actions ${[...actions.keys()].join(', ')}`);
   expectMethod('POST', response);
   // The server checks its arguments.
-  const unchecked: Reader<unknown> = ({ raw }) => raw;
   const { server, ...args }: Record<string, unknown> = object({
-    ...Object.fromEntries(keys.map((key) => [key, unchecked])),
+    ...uncheckedFields(...keys),
     server: optional(oneOf(...seats.map(({ description }) => description.name))),
   })(parameters);
   warnOfSeconds(args['time']);

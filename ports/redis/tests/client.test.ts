@@ -6,6 +6,7 @@ import { after, test } from 'node:test';
 import { ServerProject } from '../../../release/servers/packed.ts';
 import { shellIn } from '../../../tests/packages/databases/shell.ts';
 import { assumption } from '../../../tests/support/assumption.ts';
+import { assertNamed, formsOf, notText, promise, wrong } from '../../../tests/support/mistakes.ts';
 import { pageOf } from '../../../tests/support/package-in-page.ts';
 import type * as Redis from '../server.ts';
 
@@ -138,4 +139,16 @@ test('a page downloads the client at its first command, and the package has its 
     'utf8',
   );
   assert.match(notices, /@redis\/client \S+ \(MIT\)\s+MIT License/);
+});
+
+test('arguments are bytes in any form, and mistakes are named', async (t) => {
+  for (const form of formsOf(new TextEncoder().encode('héllo')))
+    assert.equal(await command('ECHO', wrong(form)), 'héllo');
+  await assertNamed(t, [
+    ['argument 1', (value) => command('ECHO', value), [promise, null, {}]],
+    ['channel', (value) => subscribe(value, () => undefined), notText],
+    ['callback', (value) => subscribe('a', value), [promise, undefined]],
+    ['"onReconnect"', () => subscribe('a', String, wrong({ onreconnect: String })), [0]],
+    ['options', (value) => subscribe('a', String, value), [promise, 5]],
+  ]);
 });

@@ -47,6 +47,15 @@ test('a reset undoes writes, the clock and faults', async () => {
   await release(lease);
 });
 
+test('a time that looks like Unix seconds gets a warning', async () => {
+  const lease = await tool.lease();
+  tool.expected.push(/time=1900000000 is 1970-01-22.*multiply it by 1000/);
+  await post(`${lease.lease}/clock/set?time=1900000000`);
+  await post(`${lease.lease}/clock/set?time=1900000000000`);
+  assert.match(await redis(lease, 'TIME'), /^19000000/);
+  await release(lease);
+});
+
 test('a kill ends the leases of a connection and of a process', async (t) => {
   const client = spawn('curl', [...CURL, `${tool.base}/leases`]);
   t.after(() => client.kill());

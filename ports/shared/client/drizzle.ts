@@ -47,11 +47,11 @@ export function membersOf(server: unknown, { options: { cache } }: Settings): ob
 /** Returns a function that makes a pool at its first call, and again only if that has failed. */
 export function poolOnDemand<Pool>(
   server: { pool(options: PoolOptions): Promise<Pool> },
-  options: PoolOptions,
+  { max = 10 }: PoolOptions,
 ): () => Promise<Pool> {
   let pool: Promise<Pool> | undefined;
   return () =>
-    (pool ??= server.pool(options).catch((error: unknown) => {
+    (pool ??= server.pool({ max }).catch((error: unknown) => {
       pool = undefined;
       throw error;
     }));

@@ -1,3 +1,4 @@
+import { checks } from 'backtab/server';
 import type { Connection, Connector } from './connector.ts';
 import { every } from './timers.ts';
 import type { PoolOptions } from './types.ts';
@@ -14,7 +15,13 @@ export class Pool<Lent extends Connection> {
   #available: number;
   #hasEnded = false;
 
-  constructor(connector: Connector, open: () => Promise<Lent>, { max = 10 }: PoolOptions = {}) {
+  constructor(connector: Connector, open: () => Promise<Lent>, options?: PoolOptions) {
+    // Kysely passes a signal.
+    const { max = 10 } = checks.lenientOptions(
+      'pool',
+      options,
+      checks.uncheckedFields('max', 'signal'),
+    );
     if (!Number.isInteger(max) || max < 1) throw new TypeError('max must be a positive integer');
     this.connector = connector;
     this.#open = open;

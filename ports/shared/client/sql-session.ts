@@ -1,8 +1,10 @@
+import { checks } from 'backtab/server';
 import { boundariesOf } from './boundaries.ts';
 import type { Connection, Connector } from './connector.ts';
 import { codeOf, rolledBack } from './errors.ts';
 import { Turns } from './turns.ts';
 import type { RowOptions } from './types.ts';
+import { withBlobsRead } from './values.ts';
 
 /** A connection to a SQL server. */
 export interface SqlConnection<Result> extends Connection {
@@ -54,12 +56,9 @@ export class SqlSession<Result, Used extends SqlConnection<Result> = SqlConnecti
   }
 
   /** As `query`, for a caller that has the turn. */
-  async run(
-    sql: string,
-    params: readonly unknown[] = [],
-    options: RowOptions = {},
-  ): Promise<Result> {
-    checkQuery(sql, params, options);
+  async run(sql: string, params: readonly unknown[] = [], given?: RowOptions): Promise<Result> {
+    const options = checkQuery(sql, params, given);
+    const values = await withBlobsRead(params);
     const last = this.connection;
     const kept = last && (await this.#connector.isAlive(last)) ? last : undefined;
     if (this.isInTransaction && !kept) this.#abortion ??= LOST;
@@ -74,7 +73,7 @@ export class SqlSession<Result, Used extends SqlConnection<Result> = SqlConnecti
     let connection = kept;
     try {
       connection ??= this.connection = await this.#open();
-      const result = await connection.run(sql, params, options);
+      const result = await connection.run(sql, values, options);
       this.#isOpen = connection.isInTransaction;
       return result;
     } catch (error) {
@@ -95,14 +94,19 @@ export class SqlSession<Result, Used extends SqlConnection<Result> = SqlConnecti
   }
 }
 
-/** @throws TypeError */
-export function checkQuery(sql: unknown, params: unknown, { rowMode, dates }: RowOptions): void {
+const queryFields = checks.uncheckedFields('rowMode', 'dates', 'input');
+
+/** Returns the options. @throws TypeError */
+export function checkQuery(sql: unknown, params: unknown, given?: RowOptions): RowOptions {
+  const options = checks.lenientOptions('query', given, queryFields);
+  const { rowMode, dates } = options;
   if (typeof sql !== 'string') throw new TypeError('sql must be a string');
   if (!Array.isArray(params)) throw new TypeError('params must be an array, such as [1, "a"]');
   if (![undefined, 'object', 'array'].includes(rowMode))
     throw new TypeError('rowMode must be "object" or "array"');
   if (![undefined, 'date', 'text'].includes(dates))
     throw new TypeError('dates must be "date" or "text"');
+  return options;
 }
 
 /** Gives the rows of a result the form that the caller has asked for. */

@@ -1,3 +1,4 @@
+import { checks } from 'backtab/server';
 import type { Connection, Connector } from './connector.ts';
 import { checkFunction } from './errors.ts';
 import { every } from './timers.ts';
@@ -39,9 +40,10 @@ export class Subscriptions<Message> {
   async add(
     channel: string,
     callback: (message: Message) => void,
-    options: ListenOptions = {},
+    given?: ListenOptions,
   ): Promise<() => Promise<void>> {
     checkFunction('the callback', callback);
+    const options = checks.lenientOptions('listen', given, checks.uncheckedFields('onReconnect'));
     if (options.onReconnect !== undefined) checkFunction('onReconnect', options.onReconnect);
     const subscription = { ...options, channel, callback };
     await this.#turns.take(() => this.#subscribe(subscription));

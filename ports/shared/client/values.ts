@@ -1,17 +1,25 @@
 /** What the clients' conversions of values share. */
+import { checks } from 'backtab/server';
 
-/** The name of a built-in class. `instanceof` fails for the values of a test's realm. */
-export const classOf = (value: unknown): string =>
-  Object.prototype.toString.call(value).slice(8, -1);
+const { classOf } = checks;
 
 export const isDate = (value: unknown): value is Date => classOf(value) === 'Date';
 
 /** The bytes of a `Uint8Array`, a `DataView` or an `ArrayBuffer`, without a copy. */
 export function bufferOf(value: unknown): Buffer | undefined {
   // cast: its class.
-  if (classOf(value) === 'ArrayBuffer') return Buffer.from(value as ArrayBuffer);
+  if (classOf(value).endsWith('ArrayBuffer')) return Buffer.from(value as ArrayBuffer);
   if (!ArrayBuffer.isView(value) || !/^(Uint8|DataView)/.test(classOf(value))) return undefined;
   return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+}
+
+/** Reads the Blobs among the values. The result is no promise if there is none, which saves a turn. */
+export function withBlobsRead(values: readonly unknown[]): readonly unknown[] | Promise<unknown[]> {
+  if (!values.some(checks.isBlob)) return values;
+  return Promise.all(
+    values.map(async (each) => (checks.isBlob(each) ? [await checks.loadBytes(each)] : [each])),
+    // A promise that the caller has not awaited stays one, and is refused.
+  ).then((all) => all.map(([each]) => each));
 }
 
 /** A number if that is exact, and otherwise a bigint. */
@@ -25,6 +33,7 @@ export function jsonOf(value: unknown): string {
   const kind = classOf(value);
   if (kind === 'Object' || kind === 'Array' || 'toJSON' in Object(value))
     return JSON.stringify(value);
+  if (kind === 'Promise') throw new TypeError('a parameter is a promise; await it');
   throw new TypeError(
     `a parameter cannot be of the type ${kind}; convert it to text, bytes or a plain object`,
   );

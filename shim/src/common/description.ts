@@ -1,3 +1,4 @@
+import { requireMember } from '../lenient-options.ts';
 import { hostNumber, parseAddress } from '../net/address.ts';
 import { isName } from '../net/directory/directory.ts';
 import { Destinations } from '../net/outside/destinations.ts';
@@ -218,6 +219,7 @@ export type NodeDescription = Members<typeof nodeFields>;
 
 /** Picks the fields of a node from an object that may have other members. It does not validate them. */
 export function nodeFieldsOf(options: object): Readonly<Record<string, unknown>> {
+  new JsonValue(options, ['options']).entries();
   // cast: any member of an object can be asked for; what is none is undefined.
   const members = options as Readonly<Record<string, unknown>>;
   return Object.fromEntries(Object.keys(nodeFields).map((key) => [key, members[key]]));
@@ -225,6 +227,7 @@ export function nodeFieldsOf(options: object): Readonly<Record<string, unknown>>
 
 /** Returns the names of the node's persistent disks. */
 export function namedDisksOf(node: NodeDescription): readonly string[] {
+  requireMember('node', node, 'mounts', 'the result of readNode');
   return [node, ...node.mounts].flatMap(({ disk }) => disk ?? []);
 }
 

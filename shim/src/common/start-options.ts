@@ -41,3 +41,12 @@ export function withAbsoluteUrls<
   // cast: only strings have changed.
   return resolved({ ...options, ...(options.mounts && { mounts }) }, 'workerUrl') as Options;
 }
+
+/** Checks the arguments `host` and `port`, and returns the port. It may be given as text, as from a variable. */
+export function checkEndpoint(host: unknown, port: unknown, lowestPort = 1): number {
+  if (typeof host !== 'string') throw new JsonValue(host, ['host']).wrong('a string');
+  const number = Number(port);
+  if (!Number.isInteger(number) || number < lowestPort || number > 0xffff)
+    throw new JsonValue(port, ['port']).wrong(`a port from ${lowestPort} to 65535`);
+  return number;
+}

@@ -16,6 +16,7 @@ test("a prerendered page's timers begin when it is shown", async (t) => {
   assert.equal(fired.length, 0);
   document.prerendering = false;
   document.dispatchEvent(new Event('prerenderingchange'));
-  await sleep(host, 20);
+  // Timers with equal delays fire in order.
+  await sleep(host, 0);
   assert.deepEqual(fired, ['kept']);
 });

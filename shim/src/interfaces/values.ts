@@ -1,4 +1,5 @@
 /** Converts between the values of the canonical ABI and those of JavaScript, in jco's conventions. */
+import { classOf } from '../bytes.ts';
 import type { Value } from '../abi/canonical.ts';
 import { typedArrays, type TypedArrayClass } from '../abi/typed-arrays.ts';
 import {
@@ -33,7 +34,6 @@ export interface Receiver {
 }
 
 /** Not `instanceof`, because test runners have their own classes. */
-const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
 
 function describe(value: unknown): string {
   if (typeof value === 'string')
@@ -42,7 +42,7 @@ function describe(value: unknown): string {
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) return `an array of ${value.length}`;
-  return tagOf(value) === 'Object' ? 'an object' : `an instance of ${tagOf(value)}`;
+  return classOf(value) === 'Object' ? 'an object' : `an instance of ${classOf(value)}`;
 }
 
 /** Reads a property that the user has given. A WIT name such as `to-string` must not find Object's. */
@@ -161,7 +161,7 @@ function partOf(type: ScriptType, value: unknown, key: string | number, to: Send
 
 /** A promise would pass for a record whose fields are all optional. */
 function requireObject(value: unknown): asserts value is object {
-  const isOther = Array.isArray(value) || tagOf(value) === 'Promise';
+  const isOther = Array.isArray(value) || classOf(value) === 'Promise';
   if (typeof value !== 'object' || value === null || isOther)
     throw new Mismatch('an object', value);
 }
@@ -221,7 +221,7 @@ function listOf(element: ScriptType, value: unknown, to: Sender): Value {
 
 /** Copies a list that needs no conversion. The caller keeps its own, and a view would bring its whole buffer. */
 function copyOf(Typed: TypedArrayClass, value: unknown): ArrayBufferView<ArrayBuffer> | undefined {
-  const tag = tagOf(value);
+  const tag = classOf(value);
   const isBytes = Typed === Uint8Array && (tag === 'ArrayBuffer' || tag === 'DataView');
   if (tag !== Typed.name && !isBytes) return undefined;
   const bytes = ArrayBuffer.isView(value)

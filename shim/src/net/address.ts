@@ -1,3 +1,4 @@
+import { JsonValue } from '../json.ts';
 import { NetError } from './errors.ts';
 
 /** The address families: IPv4 and IPv6. */
@@ -107,6 +108,8 @@ export function isUnicast(address: IpAddress): boolean {
 
 /** Formats an address as dotted decimal, or in the canonical form of RFC 5952. */
 export function formatAddress(address: IpAddress): string {
+  if (!('parts' in Object(address)))
+    throw new JsonValue(address, ['address']).wrong('a result of parseAddress');
   if (address.family === 'ipv4') return address.parts.join('.');
   // The longest run of at least two zero groups becomes "::"; the first of equals.
   let start = 0;
@@ -133,6 +136,7 @@ export function formatSocketAddress({ address, port }: SocketAddress): string {
 
 /** Parses an IPv4 or IPv6 address. Returns `undefined` if the text is not one. */
 export function parseAddress(text: string): IpAddress | undefined {
+  if (typeof text !== 'string') throw new JsonValue(text, ['text']).wrong('a string');
   return text.includes(':') ? parseIpv6(text) : parseDottedDecimal(text);
 }
 

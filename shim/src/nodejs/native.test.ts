@@ -21,6 +21,16 @@ test('a process joins', async (t) => {
     assert.deepEqual([first.ip, await addressOf({}, { nats })], ['10.0.0.1', '10.0.0.2']);
   });
 
+  await t.test('and names the wrong arguments of its methods', async (t) => {
+    const node = await joinNatively({}, { nats });
+    t.after(() => node.leave());
+    await assert.rejects(node.connect(undefined as never, 80), /host: expected a string/);
+    await assert.rejects(node.listen({ port: 80 } as never), /port: expected a port/);
+    assert.equal((await node.listen('80' as never)).local.port, 80);
+    await node.leave();
+    await assert.rejects(node.connect('10.0.0.9', 80), /has left/);
+  });
+
   await t.test('not in the clear when it has asked for TLS', () =>
     assert.rejects(addressOf({}, { nats: nats.replace('nats:', 'tls:') }), /has no TLS: /),
   );

@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+import { checkEndpoint } from '../common/start-options.ts';
 import { callback, lenientOptions, requireMember, uncheckedFields } from '../lenient-options.ts';
 import { randomId } from '../host/random.ts';
 import { RealHost } from '../host/real-host.ts';
@@ -12,6 +13,7 @@ import { MemoryCarrier } from '../net/carrier/memory.ts';
 import { reachByNats } from '../net/carrier/nats/index.ts';
 import type { NatsOptions } from '../net/carrier/nats/options.ts';
 import { MemoryLocks } from '../host/locks.ts';
+import { NetError } from '../net/errors.ts';
 import { Stack } from '../net/stack.ts';
 import {
   type ByteConnection,
@@ -24,6 +26,8 @@ import { nativeNatsServer } from '../common/nats-options.ts';
 import { connectToNats } from './nats-connection.ts';
 
 export type { ByteConnection, ByteListener };
+
+const serverFields = uncheckedFields('nats', 'user', 'password', 'token', 'credentials');
 
 /** A process that has joined a network. */
 export interface NativeNode {
@@ -81,6 +85,7 @@ export async function joinNatively(
     ...node
   } = lenientOptions('joinNatively', options, fields);
   requireMember('server', server, 'nats', "an object such as { nats: 'tls://nats.example' }");
+  lenientOptions('joinNatively', server, serverFields, ['server']);
   checkName('network', network);
   checkName('name', node.name);
   nodeFields.ip(new JsonValue(node.ip, ['ip']));
@@ -101,12 +106,23 @@ export async function joinNatively(
     },
   );
   const address = stack.address('ipv4');
+  let hasLeft = false;
+  const refuseIfLeft = (): void => {
+    if (hasLeft) throw new NetError('ENETDOWN', 'this node has left its network; join it again');
+  };
   return {
     name: stack.name ?? '',
     ip: address === undefined ? '' : formatAddress(address),
-    connect: (host, port) => connect(stack, { host, port }),
-    listen: (port) => listen(stack, { port }),
+    async connect(host, port) {
+      refuseIfLeft();
+      return await connect(stack, { host, port: checkEndpoint(host, port) });
+    },
+    async listen(port) {
+      refuseIfLeft();
+      return await listen(stack, { port: checkEndpoint('', port, 0) });
+    },
     async leave() {
+      hasLeft = true;
       await stack.close('exit');
       await reach.close();
     },

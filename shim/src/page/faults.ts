@@ -1,7 +1,8 @@
 import { checkStoreFaults, type StoreFaults } from '../disk/index.ts';
 import { FaultControl } from '../net/carrier/fault-control.ts';
 import { checkName, DEFAULT_NETWORK, name as readName } from '../common/description.ts';
-import { JsonValue } from '../json.ts';
+import { JsonValue, optional, string } from '../json.ts';
+import { warnOfValue, warnOnce } from '../lenient-options.ts';
 import { FaultGroup, type NodeFaultPlan } from '../common/fault-group.ts';
 import { platform } from './platform.ts';
 
@@ -20,6 +21,7 @@ export class Faults extends FaultControl<Promise<void>> {
   readonly #group: FaultGroup;
   #disks: Readonly<Record<string, StoreFaults>> = {};
   #nodes = 0;
+  #isClosed = false;
 
   /**
    * @param network - The network's name.
@@ -54,17 +56,30 @@ export class Faults extends FaultControl<Promise<void>> {
   }
 
   override heal(a?: string, b?: string): Promise<void> {
+    warnOfValue('heal', new JsonValue(a, ['a']), optional(string));
+    warnOfValue('heal', new JsonValue(b, ['b']), optional(string));
     if (a === undefined) this.#disks = {};
     return super.heal(a, b);
   }
 
+  override unfreeze(node: string): Promise<void> {
+    warnOfValue('unfreeze', new JsonValue(node, ['node']), string);
+    return super.unfreeze(node);
+  }
+
   /** Removes all faults of this object and releases it. */
   close(): void {
+    this.#isClosed = true;
     this.#group.leave();
   }
 
   protected async publish(): Promise<void> {
     const plan: NodeFaultPlan = { ...this.plan, disks: this.#disks };
+    if (
+      this.#isClosed &&
+      plan.links.length + plan.frozen.length + Object.keys(plan.disks).length > 0
+    )
+      warnOnce('a Faults that was closed has no effect; make a new one');
     this.#nodes = await this.#group.tell({ type: 'plan', plan });
   }
 }

@@ -1,4 +1,4 @@
-import { startFields } from '../common/start-options.ts';
+import { checkEndpoint, startFields } from '../common/start-options.ts';
 import { boolean, JsonValue, string } from '../json.ts';
 import { lenientOptions, uncheckedFields } from '../lenient-options.ts';
 import { explainWait } from './failures.ts';
@@ -90,14 +90,6 @@ const networkFields = {
 };
 
 const siteFields = { scripts: boolean, ...uncheckedFields('hostname', 'workerUrl') };
-
-/** A port may be the text of its number, as from a variable. */
-function checkEndpoint(host: unknown, port: unknown): void {
-  string(new JsonValue(host, ['host']));
-  const number = Number(port);
-  if (!Number.isInteger(number) || number < 1 || number > 0xffff)
-    throw new JsonValue(port, ['port']).wrong('a port from 1 to 65535');
-}
 
 /**
  * Gives a page or a worker access to a network. For example, `new

@@ -92,6 +92,7 @@ export class PromptElement extends Base {
 
   /** Types lines, each followed by Enter. It starts a session if there is none. */
   enter(text: string): void {
+    if (typeof text !== 'string') throw new TypeError('the text for enter must be a string');
     this.start();
     if (this.#entered === undefined) this.#terminal?.enter(text);
     else this.#entered.push(text);

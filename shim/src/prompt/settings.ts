@@ -28,6 +28,8 @@ const loaders = new Map<string, () => Promise<unknown>>();
  * @param load - Called at each start, such as `() => import('@backtab/postgres-18')`.
  */
 export function registerServer(name: string, load: () => Promise<unknown>): void {
+  if (typeof name !== 'string')
+    throw new TypeError("registerServer needs a name first, such as 'postgres-18'");
   if (typeof load !== 'function')
     throw new TypeError(`registerServer needs a function that imports ${specifierOf(name)}`);
   loaders.set(specifierOf(name), load);
@@ -74,6 +76,7 @@ function objectOf(given: unknown): Record<string, unknown> {
     throw new Error(`${advice}: ${messageOf(cause)}`, { cause });
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new Error(advice);
+  if ('then' in value) throw new Error('options is a promise; await it');
   return { ...value };
 }
 

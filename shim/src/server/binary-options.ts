@@ -1,59 +1,37 @@
-/** Lets a server's options have bytes in any form, although recipes know only Uint8Array. */
-import { isBinary, isBlob, plainBytes, viewOf } from '../bytes.ts';
+/** Lets a server's options have bytes in any form. */
 import { isForeign } from '../common/package-name.ts';
+import { JsonValue } from '../json.ts';
+import { withPlainBytes, withViews } from './plain-bytes.ts';
 
 /** The common options that take bytes. Another's package may mean something else by them in its own. */
 const commonKeys = ['files', 'stdin', 'from'];
 
-const isContainer = (value: unknown): value is object =>
-  Array.isArray(value) ||
-  (typeof value === 'object' &&
-    value !== null &&
-    Object.getPrototypeOf(value) === Object.prototype);
-
 /** `init` reads a Blob by itself, and only if the data directory is new. */
-const needsChange = (value: unknown, keepsBlob: boolean): boolean =>
-  isBinary(value) && (isBlob(value) ? !keepsBlob : viewOf(value) !== value);
+const keepsBlob = ([key, ...below]: readonly string[]): boolean =>
+  key === 'init' && below.every((index) => /^\d+$/.test(index));
 
-/** The options, an array of folders and a folder. */
-const DEEPEST = 3;
-
-function hasOtherForms(value: unknown, keepsBlob: boolean, depth: number): boolean {
-  if (depth >= DEEPEST || !isContainer(value)) return needsChange(value, keepsBlob);
-  return Object.values(value).some((each) =>
-    hasOtherForms(each, keepsBlob && Array.isArray(value), depth + 1),
-  );
+/** The options that may have bytes. */
+function binaryPart(name: string, options: object): object {
+  const members = new JsonValue(options, ['options'])
+    .entries()
+    .filter(([key]) => commonKeys.includes(key) || !isForeign(name));
+  return Object.fromEntries(members.map(([key, { raw }]) => [key, raw]));
 }
 
-async function converted(value: unknown, keepsBlob: boolean, depth: number): Promise<unknown> {
-  if (!hasOtherForms(value, keepsBlob, depth)) return value;
-  if (!isContainer(value)) return await plainBytes(value);
-  const isList = Array.isArray(value);
-  const members = await Promise.all(
-    Object.values(value).map((each) => converted(each, keepsBlob && isList, depth + 1)),
-  );
-  return isList
-    ? members
-    : Object.fromEntries(Object.keys(value).map((key, i) => [key, members[i]]));
-}
-
-/**
- * Calls `use` with the options, in which all bytes are Uint8Arrays. Usually nothing has to change, and then the
- * call is synchronous, so that starts keep their order.
- */
-export function withPlainBytes<Options extends object, Result>(
+/** Calls `use` with the options, in which all bytes are Uint8Arrays. */
+export async function withPlainOptions<Options extends object, Result>(
   name: string,
   options: Options,
   use: (options: Options) => Promise<Result>,
 ): Promise<Result> {
-  const changing = Object.entries({ ...(options as object) })
-    .filter(([key]) => commonKeys.includes(key) || !isForeign(name))
-    .filter(([key, value]) => hasOtherForms(value, key === 'init', 1));
-  if (changing.length === 0) return use(options);
-  const changes = changing.map(
-    async ([key, value]) => [key, await converted(value, key === 'init', 1)] as const,
-  );
-  return Promise.all(changes).then((entries) =>
-    use({ ...options, ...Object.fromEntries(entries) }),
-  );
+  const part = binaryPart(name, options);
+  const merge = (plain: object): Options => (plain === part ? options : { ...options, ...plain });
+  return await withPlainBytes(part, (plain) => use(merge(plain)), keepsBlob);
+}
+
+/** The options for a check that cannot wait, with empty bytes in place of each Blob. */
+export function optionsToValidate(name: string, options: object): object {
+  const part = binaryPart(name, options);
+  const plain = withViews(part, () => new Uint8Array());
+  return plain === part ? options : { ...options, ...plain };
 }

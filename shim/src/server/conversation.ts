@@ -1,5 +1,7 @@
+import { JsonValue } from '../json.ts';
+import { callback, requireMember } from '../lenient-options.ts';
 import type { TCPSocketOpenInfo } from '../index.ts';
-import { textOf } from './text.ts';
+import { bytesOf, textOf } from './text.ts';
 
 /** Requests and answers on a connection. */
 export interface Conversation {
@@ -13,11 +15,13 @@ export interface Conversation {
 
 /** Lets `talk` use a connection, and closes it afterwards. */
 export async function converse<T>(
-  { readable, writable }: TCPSocketOpenInfo,
+  connection: TCPSocketOpenInfo,
   talk: (conversation: Conversation) => Promise<T>,
 ): Promise<T> {
-  const reader = readable.getReader();
-  const writer = writable.getWriter();
+  checkConnection(connection);
+  callback(new JsonValue(talk, ['talk']));
+  const reader = connection.readable.getReader();
+  const writer = connection.writable.getWriter();
   let unread: Uint8Array = new Uint8Array(0);
   /** Takes as many bytes of the next chunk as `count` says. */
   const take = async (count: (chunk: Uint8Array) => number): Promise<Uint8Array> => {
@@ -47,18 +51,20 @@ export async function converse<T>(
     return line.replace(/\r?\n$/, '');
   };
   try {
-    return await talk({ send: (bytes) => writer.write(bytes), receive, receiveLine });
+    return await talk({ send: (bytes) => writer.write(bytesOf(bytes)), receive, receiveLine });
   } finally {
     await Promise.allSettled([writer.close(), reader.cancel()]);
   }
 }
 
 /** The probe for a server that listens early, and can still fail: only its main loop closes connections. */
-export async function closesEmptyConnection({
-  readable,
-  writable,
-}: TCPSocketOpenInfo): Promise<boolean> {
-  await writable.close();
-  await readable.getReader().read();
+export async function closesEmptyConnection(connection: TCPSocketOpenInfo): Promise<boolean> {
+  checkConnection(connection);
+  await connection.writable.close();
+  await connection.readable.getReader().read();
   return true;
+}
+
+function checkConnection(connection: unknown): void {
+  requireMember('connection', connection, 'readable', 'an open connection');
 }

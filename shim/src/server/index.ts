@@ -19,6 +19,8 @@ export { closesEmptyConnection, converse, type Conversation } from './conversati
 export { bytesOf, textOf } from './text.ts';
 export { sleep } from './timers.ts';
 export { JsonValue, type Reader } from '../json.ts';
+/** The clients of our own packages check their arguments with these. @hidden */
+export * as checks from './checks.ts';
 /** Readers, which validate a package's options. */
 export * as read from './readers.ts';
 /** Functions for the bytes of protocols and archives. */

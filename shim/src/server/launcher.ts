@@ -1,4 +1,6 @@
-import { withPlainBytes } from './binary-options.ts';
+import { dictionary, JsonValue, string } from '../json.ts';
+import { callback, lenientOptions, uncheckedFields } from '../lenient-options.ts';
+import { optionsToValidate, withPlainOptions } from './binary-options.ts';
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { ServerSlot, type Node, type SpawnOptions } from '../index.ts';
 import { OWN_OPTIONS, specifierOf } from '../common/package-name.ts';
@@ -41,6 +43,7 @@ export interface Launcher<Options extends ServerOptions> {
 export function defineServer<Options extends ServerOptions>(
   kind: Kind<Options>,
 ): Launcher<Options> {
+  checkKind(kind);
   ServerSlot.define(
     specifierOf(kind.assets.name),
     (options) => programOf(kind, options),
@@ -49,30 +52,47 @@ export function defineServer<Options extends ServerOptions>(
   const { name } = kind.assets;
   const validate: Launcher<Options>['validate'] = (options) => {
     try {
-      validateOptions(kind, options);
+      validateOptions(kind, optionsToValidate(name, options));
     } catch (error) {
       rethrowWithCode(error);
     }
   };
   return {
     start: (options = {}) =>
-      withPlainBytes(name, options, (plain) => startServer(kind, plain)).catch(rethrowWithCode),
+      withPlainOptions(name, options, (plain) => startServer(kind, plain)).catch(rethrowWithCode),
     validate: Object.assign(validate, { [OWN_OPTIONS]: Object.keys(kind.options) }),
     simNode: (options = {}) =>
-      withPlainBytes(name, options, (plain) => withDownloads(() => simNodeOf(kind, plain))).catch(
+      withPlainOptions(name, options, (plain) => withDownloads(() => simNodeOf(kind, plain))).catch(
         rethrowWithCode,
       ),
     run: (options) =>
-      withPlainBytes(name, options, (plain) => runToEnd(kind, plain)).catch(rethrowWithCode),
+      withPlainOptions(name, options, (plain) => runToEnd(kind, plain)).catch(rethrowWithCode),
     runInTerminal: (session, options) =>
-      withPlainBytes(name, options, (plain) => runInTerminal(kind, session, plain)).catch(
+      withPlainOptions(name, options, (plain) => runInTerminal(kind, session, plain)).catch(
         rethrowWithCode,
       ),
     spawn: (options) =>
-      spawnClient(options, () => withDownloads(() => spawnWithAssets(kind.assets, options))).catch(
-        rethrowWithCode,
-      ),
+      withPlainOptions(name, options, (plain) =>
+        spawnClient(plain, () => withDownloads(() => spawnWithAssets(kind.assets, plain))),
+      ).catch(rethrowWithCode),
     prepareDisk: (options) =>
-      withPlainBytes(name, options, (plain) => diskOf(kind, plain)).catch(rethrowWithCode),
+      withPlainOptions(name, options, (plain) => diskOf(kind, plain)).catch(rethrowWithCode),
   };
+}
+
+const kindFields = uncheckedFields(
+  ...['assets', 'options', 'recipe', 'check'],
+  ...['seeds', 'local', 'command', 'programKey', 'setUpKeys'],
+);
+
+function checkKind(kind: object): void {
+  const value = new JsonValue(kind, ['kind']);
+  value.entries();
+  const member = (key: string): JsonValue => value.below(key, Reflect.get(kind, key));
+  const assets = member('assets');
+  assets.entries();
+  string(assets.below('name', Reflect.get(Object(assets.raw) as object, 'name')));
+  dictionary(callback)(member('options'));
+  callback(member('recipe'));
+  lenientOptions('defineServer', kind, kindFields, ['kind']);
 }

@@ -1,4 +1,5 @@
 /** Validates options, since JavaScript callers have no compiler to do it. */
+import { ServerSlot } from '../index.ts';
 import { callback, unchecked } from '../lenient-options.ts';
 import {
   boolean,
@@ -39,8 +40,15 @@ export const textOrBytes: Reader<unknown> = (value) => {
 /** Reads the contents of files by path. */
 export const files = dictionary(textOrBytes);
 
+function asForSpawn(key: 'env' | 'mounts'): Reader<unknown> {
+  return ({ raw }) => ServerSlot.readOptions({ program: '', [key]: raw });
+}
+
 const commonFields = {
   ...Object.fromEntries(spawnKeys.map((key) => [key, unchecked])),
+  // They are merged with the package's before `spawn` sees them, which would hide a mistake.
+  env: asForSpawn('env'),
+  mounts: asForSpawn('mounts'),
   from: unchecked,
   port: optional(between(1, 65535)),
   publish: optional((value) =>

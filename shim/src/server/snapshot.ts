@@ -1,4 +1,5 @@
 /** Snapshots as users hold them, and the frozen disks of a package. */
+import { viewOf } from '../bytes.ts';
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { JsonValue } from '../json.ts';
 import { specifierOf } from '../common/package-name.ts';
@@ -55,20 +56,13 @@ async function contentsOf(
   if (typeof source === 'object' && source !== null) {
     // cast: only `snapshotOf` sets this member.
     if (CONTENTS in source) return source[CONTENTS] as SnapshotContents;
-    const bytes = await bytesIn(source);
+    // cast: a Response has a Blob's method too.
+    const bytes = viewOf('arrayBuffer' in source ? await (source as Blob).arrayBuffer() : source);
     if (bytes !== undefined) return await decodeSnapshot(bytes, 'the data');
   }
   throw new JsonValue(source, path).wrong(
     'the result of snapshot() in this thread, or the path, URL, bytes or Blob of a saved one',
   );
-}
-
-/** The bytes of a typed array or a Blob, also of one from a test runner's realm. */
-async function bytesIn(source: object): Promise<Uint8Array | undefined> {
-  if (ArrayBuffer.isView(source))
-    return new Uint8Array(source.buffer, source.byteOffset, source.byteLength);
-  // cast: it has a Blob's method.
-  return 'arrayBuffer' in source ? new Uint8Array(await (source as Blob).arrayBuffer()) : undefined;
 }
 
 /** For each package, the files that were read last, the oldest first. Copies share their memory. */

@@ -1,16 +1,22 @@
+import { requireView } from '../bytes.ts';
+
 /** The contents of a file as bytes. */
 export function bytesOf(data: string | Uint8Array): Uint8Array {
-  return typeof data === 'string' ? new TextEncoder().encode(data) : data;
+  return typeof data === 'string' ? new TextEncoder().encode(data) : requireView('data', data);
 }
 
 /** The contents of a file as text. */
 export function textOf(data: string | Uint8Array): string {
-  return typeof data === 'string' ? data : new TextDecoder().decode(data);
+  return typeof data === 'string' ? data : new TextDecoder().decode(requireView('data', data));
 }
 
 /** Encodes bytes in Base64. */
 export function toBase64(bytes: Uint8Array): string {
-  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''));
+  return btoa(
+    Array.from(Array.isArray(bytes) ? bytes : requireView('bytes', bytes), (byte: number) =>
+      String.fromCharCode(byte),
+    ).join(''),
+  );
 }
 
 /** Decodes Base64. Other text is an error. */

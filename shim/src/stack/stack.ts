@@ -1,4 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
+import { warnOnce } from '../lenient-options.ts';
 import { errorWithOutput } from '../common/errors.ts';
 import { Faults, network, type Network } from '../index.ts';
 import { injectFaults } from './faults.ts';
@@ -149,6 +150,8 @@ export class RunningStack implements Stack {
   }
 
   start(node: string): void {
+    if (this.#stopped)
+      warnOnce(`the stack was stopped, so "${node}" does not start; call up again`);
     this.#supervisor.start(node);
   }
 

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { classOf, isBlob, viewOf } from '../bytes.ts';
 import { dictionary, JsonValue, list, oneOf, optional } from '../json.ts';
 import { runtimeProblem } from '../nodejs/engine.ts';
 import { readVariables } from './own-variables.ts';
@@ -92,9 +93,6 @@ const refused: Readonly<Record<string, string>> = {
   log: 'the servers run in another process; read their output with server().logs()',
 };
 
-const hasTag = (value: unknown, tag: string): boolean =>
-  Object.prototype.toString.call(value) === `[object ${tag}]`;
-
 function text(expected: string, value: JsonValue): string {
   if (typeof value.raw === 'string' && value.raw.trim() !== '') return value.raw;
   throw value.wrong(expected);
@@ -112,7 +110,7 @@ export function planServers(servers: TestServers, root: string, origin: Origin):
   const plans = all.entries().map(([name, value]): ServerPlan => {
     const path = (each: JsonValue): string => {
       // cast: it has a URL's tag.
-      if (hasTag(each.raw, 'URL')) return fileURLToPath((each.raw as URL).href);
+      if (classOf(each.raw) === 'URL') return fileURLToPath((each.raw as URL).href);
       return resolve(root, text('a path or a URL', each));
     };
     const paths = (each: JsonValue) => (Array.isArray(each.raw) ? list(path)(each) : [path(each)]);
@@ -151,16 +149,17 @@ export function planServers(servers: TestServers, root: string, origin: Origin):
 /** Jest passes only JSON to its workers. @param inputs - Gets the paths of all files that are named. */
 function encode(value: JsonValue, inputs: string[]): unknown {
   const { raw } = value;
-  if (hasTag(raw, 'URL')) {
+  if (classOf(raw) === 'URL') {
     // cast: it has a URL's tag.
     const { href } = raw as URL;
     if (href.startsWith('file:')) inputs.push(fileURLToPath(href));
     return { $url: href };
   }
-  if (ArrayBuffer.isView(raw))
-    return { $bytes: Buffer.from(raw.buffer, raw.byteOffset, raw.byteLength).toString('base64') };
+  const bytes = viewOf(raw);
+  if (bytes !== undefined) return { $bytes: Buffer.from(bytes).toString('base64') };
+  if (isBlob(raw)) throw value.error('a Blob cannot be read here; pass await blob.arrayBuffer()');
   if (Array.isArray(raw)) return raw.map((item, index) => encode(value.below(index, item), inputs));
-  if (hasTag(raw, 'Object'))
+  if (classOf(raw) === 'Object')
     return Object.fromEntries(value.entries().map(([key, each]) => [key, encode(each, inputs)]));
   if (raw === null || ['string', 'number', 'boolean', 'undefined'].includes(typeof raw)) return raw;
   throw value.error('this cannot be sent to the process of the servers; give text, bytes or a URL');

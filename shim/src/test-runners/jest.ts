@@ -22,9 +22,9 @@ interface JestConfig {
  * @param config - The rest of the configuration, whose own set-up files stay.
  */
 export function forJest<Config extends object>(servers: TestServers, config?: Config): Config {
-  if (config !== undefined && (typeof config !== 'object' || 'then' in config))
-    throw new TypeError('the configuration must be an object; call and await it first');
   const given: JestConfig = config ?? {};
+  if (typeof given !== 'object' || 'then' in given)
+    throw new TypeError('the configuration must be an object; call and await it first');
   if (given.projects !== undefined)
     throw new TypeError(
       'Jest ignores set-up files beside "projects"; call forJest in each project',

@@ -1,3 +1,6 @@
+import { classOf } from '../bytes.ts';
+import { JsonValue } from '../json.ts';
+import { withPlainBytes } from '../server/plain-bytes.ts';
 import type { Server } from '../server/server.ts';
 import { currentFile } from './test-file.ts';
 
@@ -41,8 +44,11 @@ export function server<Package extends Server = Server>(name?: string): TestServ
   };
   const result = { host, port, url, env, seed };
   for (const method of methods) {
-    const call = (...args: unknown[]) =>
-      file.request({ type: 'call', name: found.name, method, args });
+    const call = (...given: unknown[]) =>
+      withPlainBytes(given, (args) => {
+        checkSendable(new JsonValue(args, [`${method}'s arguments`]));
+        return file.request({ type: 'call', name: found.name, method, args });
+      });
     const [first = '', second] = method.split('.');
     const group: unknown = Reflect.get(result, first);
     Reflect.set(result, first, second ? Object.assign({ [second]: call }, group) : call);
@@ -50,4 +56,12 @@ export function server<Package extends Server = Server>(name?: string): TestServ
   Object.assign(result, file.clientOf(found));
   // cast: the pool has listed the methods of the package's server.
   return result as unknown as TestServer<Package>;
+}
+
+/** The pool would get no message, and V8's error names no argument. */
+function checkSendable(value: JsonValue): void {
+  const { raw } = value;
+  if (typeof raw === 'function' || classOf(raw) === 'Promise') throw value.wrong('plain data');
+  if (Array.isArray(raw)) raw.forEach((item, index) => checkSendable(value.below(index, item)));
+  else if (classOf(raw) === 'Object') for (const [, each] of value.entries()) checkSendable(each);
 }

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { JsonValue } from '../json.ts';
 import { mainRealm } from '../nodejs/globals.ts';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
 import { guardedOf } from './guard/guard.ts';
@@ -65,6 +66,7 @@ interface Context {
  * @param servers - Their paths are relative to the project's root.
  */
 export function forVitest(servers: TestServers): VitestPlugin {
+  new JsonValue(servers, ['servers']).entries();
   const guard = ownFile('vitest-guard.mjs');
   // Every version calls this hook, also for a root whose projects do not inherit plugins.
   const config = (user: UserConfig): object => {

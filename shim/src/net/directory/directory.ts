@@ -91,7 +91,8 @@ export function isTrunk(name: string): boolean {
 
 /** Whether a text can be the name of a network or node. */
 export function isName(text: string): boolean {
-  return NAME.test(text);
+  // `test` would take `undefined` and `null` for words, which `join` does not.
+  return NAME.test([text].join());
 }
 
 /**

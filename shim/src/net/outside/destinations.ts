@@ -1,3 +1,5 @@
+import { JsonValue, list } from '../../json.ts';
+import { requireMember } from '../../lenient-options.ts';
 import {
   formatAddress,
   hostNumber,
@@ -33,7 +35,7 @@ export class Destinations {
 
   /** @throws NetError `EINVAL` if an entry is invalid. */
   constructor(entries: readonly string[]) {
-    const parsed = entries.map(parse);
+    const parsed = list(({ raw }) => parse(String(raw)))(new JsonValue(entries, ['entries']));
     this.#names = parsed.flatMap(({ name }) => name ?? []);
     this.#addresses = parsed.flatMap(({ address }) => address ?? []);
   }
@@ -71,11 +73,13 @@ export class Destinations {
 
   /** Whether this address is allowed by any entry, including `*`. */
   allowsAddress(address: SocketAddress): boolean {
+    checkAddress(address);
     return this.#addresses.some((rule) => allows(rule, address));
   }
 
   /** Whether an entry lists this address or its range. */
   saysAddress(address: SocketAddress): boolean {
+    checkAddress(address);
     return this.#addresses.some((rule) => rule.address !== undefined && allows(rule, address));
   }
 
@@ -110,6 +114,11 @@ export class Destinations {
     if (Destinations.canonicalName(name) === undefined) return [];
     return this.#names.filter(({ pattern }) => matchesName(pattern, name));
   }
+}
+
+/** A rule would allow an address without a port on every port. */
+function checkAddress(address: SocketAddress): void {
+  requireMember('address', address, 'port', '{ address, port }');
 }
 
 function hasPort({ first, last }: NameRule, port: number): boolean {

@@ -7,6 +7,9 @@
  * directions at once. Where both sides have the extension {@link FLOW}, TCP streams have what TCP has;
  * docs/guide/outside.md describes it.
  */
+import { requireView } from '../../bytes.ts';
+import { JsonValue, list, string } from '../../json.ts';
+import { warnOfValue } from '../../lenient-options.ts';
 import { splitBatch } from './batches.ts';
 
 /** The types of packets. `batch` belongs to the extension {@link BATCH}, and `end` to {@link FLOW}. */
@@ -70,7 +73,18 @@ export const VERSION_2 = 'wisp-v2';
 
 const HEADER = 5;
 
+/** Any other value would silently become 0. */
+function checkNumber(name: string, given: unknown): void {
+  if (Number.isInteger(given) || (typeof given === 'string' && /^\d+$/.test(given))) return;
+  warnOfValue('backtab/gateway', new JsonValue(given, [name]), (value) => {
+    throw value.wrong('an integer');
+  });
+}
+
 function emptyPacket(type: number, stream: number, length: number): Uint8Array<ArrayBuffer> {
+  checkNumber('type', type);
+  checkNumber('stream', stream);
+  if (!Number.isInteger(length)) throw new JsonValue(length, ['length']).wrong('an integer');
   const packet = new Uint8Array(HEADER + length);
   packet[0] = type;
   // Without a DataView, for which an engine moves a small array out of its heap.
@@ -92,10 +106,14 @@ export function newPacket(
 export function packetOf(
   type: number,
   stream: number,
-  bytes: ArrayLike<number> = [],
+  bytes: ArrayLike<number> | ArrayBufferLike | ArrayBufferView | string = [],
 ): Uint8Array<ArrayBuffer> {
-  const packet = emptyPacket(type, stream, bytes.length);
-  packet.set(bytes, HEADER);
+  const given = typeof bytes === 'string' ? new TextEncoder().encode(bytes) : bytes;
+  const isList = typeof given === 'object' && 'length' in Object(given);
+  // cast: it has a length.
+  const payload = isList ? (given as ArrayLike<number>) : requireView('bytes', given);
+  const packet = emptyPacket(type, stream, payload.length);
+  packet.set(payload, HEADER);
   return packet;
 }
 
@@ -105,8 +123,9 @@ export function packetOfNumber(
   stream: number,
   value: number,
 ): Uint8Array<ArrayBuffer> {
+  checkNumber('value', value);
   const { packet, payload } = newPacket(type, stream, 4);
-  viewOf(payload).setUint32(0, value, true);
+  numbersOf(payload).setUint32(0, value, true);
   return packet;
 }
 
@@ -117,6 +136,9 @@ export function connectPacket(
   host: string,
   port: number,
 ): Uint8Array<ArrayBuffer> {
+  checkNumber('type', type);
+  checkNumber('port', port);
+  warnOfValue('connectPacket', new JsonValue(host, ['host']), string);
   return packetOf(packetType.connect, stream, [
     type,
     port & 0xff,
@@ -127,6 +149,7 @@ export function connectPacket(
 
 /** Builds the `info` packet that lists the supported extensions, without metadata. */
 export function infoPacket(extensions: readonly number[]): Uint8Array<ArrayBuffer> {
+  list(({ raw }) => checkNumber('extensions', raw))(new JsonValue(extensions, ['extensions']));
   const payload = [2, 0, ...extensions.flatMap((id) => [id, 0, 0, 0, 0])];
   return packetOf(packetType.info, 0, payload);
 }
@@ -142,18 +165,16 @@ export interface Packet {
 }
 
 /** Parses a WebSocket message. Returns `undefined` if it is too short. */
-export function parsePacket(message: Uint8Array<ArrayBuffer>): Packet | undefined {
-  const [type] = message;
-  if (type === undefined || message.length < HEADER) return undefined;
-  return {
-    type,
-    stream: viewOf(message).getUint32(1, true),
-    payload: message.subarray(HEADER),
-  };
+export function parsePacket(message: Uint8Array<ArrayBuffer> | ArrayBuffer): Packet | undefined {
+  // cast: a view of the same buffer.
+  const bytes = requireView('message', message) as Uint8Array<ArrayBuffer>;
+  const [type] = bytes;
+  if (type === undefined || bytes.length < HEADER) return undefined;
+  return { type, stream: numbersOf(bytes).getUint32(1, true), payload: bytes.subarray(HEADER) };
 }
 
 /** Parses a WebSocket message that may be a batch. Malformed packets are left out. */
-export function packetsIn(message: Uint8Array<ArrayBuffer>): Packet[] {
+export function packetsIn(message: Uint8Array<ArrayBuffer> | ArrayBuffer): Packet[] {
   const packet = parsePacket(message);
   if (packet?.type !== packetType.batch) return packet === undefined ? [] : [packet];
   return (splitBatch(packet.payload) ?? []).map(parsePacket).filter((each) => each !== undefined);
@@ -161,33 +182,36 @@ export function packetsIn(message: Uint8Array<ArrayBuffer>): Packet[] {
 
 /** Parses a payload that is one 32-bit unsigned integer. Returns `undefined` for any other payload. */
 export function numberIn(payload: Uint8Array): number | undefined {
-  return payload.length === 4 ? viewOf(payload).getUint32(0, true) : undefined;
+  const bytes = requireView('payload', payload);
+  return bytes.length === 4 ? numbersOf(bytes).getUint32(0, true) : undefined;
 }
 
 /** Parses the payload of a `connect` packet. Returns `undefined` if it is malformed. */
 export function parseConnect(
   payload: Uint8Array,
 ): { readonly type: number; readonly host: string; readonly port: number } | undefined {
-  const [type] = payload;
-  if (type === undefined || payload.length < 4) return undefined;
-  const host = new TextDecoder().decode(payload.subarray(3));
-  return { type, host, port: viewOf(payload).getUint16(1, true) };
+  const bytes = requireView('payload', payload);
+  const [type] = bytes;
+  if (type === undefined || bytes.length < 4) return undefined;
+  const host = new TextDecoder().decode(bytes.subarray(3));
+  return { type, host, port: numbersOf(bytes).getUint16(1, true) };
 }
 
 /** Returns the extension IDs in the payload of an `info` packet, or `undefined` if it is malformed. */
 export function parseInfo(payload: Uint8Array): ReadonlySet<number> | undefined {
   const extensions = new Set<number>();
-  for (let at = 2; at < payload.length;) {
-    const rest = payload.subarray(at);
+  const bytes = requireView('payload', payload);
+  for (let at = 2; at < bytes.length;) {
+    const rest = bytes.subarray(at);
     const [id] = rest;
     if (id === undefined || rest.length < HEADER) return undefined;
     extensions.add(id);
-    at += HEADER + viewOf(rest).getUint32(1, true);
+    at += HEADER + numbersOf(rest).getUint32(1, true);
   }
   return extensions;
 }
 
-function viewOf(bytes: Uint8Array): DataView {
+function numbersOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
