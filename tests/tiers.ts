@@ -137,7 +137,11 @@ export const tiers: Record<string, Part[]> = {
       env: wholeChromium,
     }),
     node('crash-sqlite', 'tests/durability/crash/browser-kills', { env: sqlite, seconds: 20 }),
-    node('crash-sqlite', 'tests/durability/crash/storage', { long, env: sqlite, seconds: 20 }),
+    node('crash-sqlite', 'tests/durability/crash/{storage,raft-storage}', {
+      long,
+      env: sqlite,
+      seconds: 20,
+    }),
     node('assumptions-sqlite', 'tests/assumptions/chromium', { long, needs, env: sqlite }),
     node('frames-chromium', 'tests/browser/frames/*', { long, seconds: 20 }),
     node('frames-firefox', 'tests/browser/frames/*', { long, env: firefox, seconds: 40 }),

@@ -1,13 +1,7 @@
 /** Warns of what a server ignores, where an error would break programs that work. */
-import type { ServerOptions, Storage } from 'backtab/server';
+import { checks, type ServerOptions, type Storage } from 'backtab/server';
 
-const shown = new Set<string>();
-
-/** Prints a warning, unless it has been printed before. */
-export function warnOnce(message: string): void {
-  if (!shown.has(message)) console.warn(`backtab: ${message}`);
-  shown.add(message);
-}
+export const { warnOnce } = checks;
 
 /** A dump can cause a warning for each of its objects. */
 const MAX_ALIKE = 5;

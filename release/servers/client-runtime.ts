@@ -5,6 +5,8 @@
 import { concatenate } from '../../shim/src/concatenate.ts';
 import { fromBase64, toBase64 } from '../../shim/src/server/text.ts';
 
+export { JsonValue } from '../../shim/src/json.ts';
+export * as checks from '../../shim/src/server/checks.ts';
 export { converse } from '../../shim/src/server/conversation.ts';
 export { bytesOf, textOf } from '../../shim/src/server/text.ts';
 export const binary = { concatenate, fromBase64, toBase64 };

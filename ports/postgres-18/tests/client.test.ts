@@ -4,6 +4,7 @@ import { after, beforeEach, test } from 'node:test';
 import { ServerProject } from '../../../release/servers/packed.ts';
 import { shellIn } from '../../../tests/packages/databases/shell.ts';
 import { assumption } from '../../../tests/support/assumption.ts';
+import { assertNamed, formsOf, notText, promise, wrong } from '../../../tests/support/mistakes.ts';
 import { runOrmsInPage } from '../../../tests/support/orms-in-page.ts';
 import type * as Postgres from '../server.ts';
 
@@ -98,6 +99,32 @@ test('queries share a session in order, and errors and COPY leave it usable', as
   assert.equal((await query('COPY t FROM STDIN', [], { input: new Blob(['2\n3\n']) })).rowCount, 2);
   assert.equal(new TextDecoder().decode((await query('COPY t TO STDOUT')).output), '1\n2\n3\n');
   assert.equal((await query('-- nothing')).rowCount, 0);
+});
+
+test('the client and its programs take bytes in each form, and name mistakes', async (t) => {
+  for (const form of formsOf(new TextEncoder().encode('1\n2\n'))) {
+    await query('TRUNCATE t; COPY t FROM STDIN', [], { input: wrong(form) });
+    assert.deepEqual(await valuesOf('TABLE t'), [1, 2]);
+  }
+  assert.deepEqual(await valuesOf('SELECT $1::bytea', new Blob(['A'])), [Uint8Array.of(65)]);
+  const script = { input: new Blob(['\\i /a.sql']), files: { '/a.sql': new Blob(['TABLE t']) } };
+  assert.equal(await server.psql(['-At'], script), '1\n2\n');
+  const dump = await server.pgDump(['--format=custom', '--table=t']);
+  await server.pgRestore(new File([dump], 'dump'), ['--clean']);
+  await assertNamed(t, [
+    ['sql', query, notText],
+    ['params', (value) => query('SELECT 1', value), [promise, 1, {}]],
+    ['promise', (value) => query('SELECT $1', [value]), [promise]],
+    ['options', (value) => query('SELECT 1', [], value), [promise, 'array']],
+    ['"rowMode"', () => query('SELECT 1', [], wrong({ rowmode: 'array' })), [0]],
+    ['input', (value) => query('SELECT 1', [], { input: value }), [promise, 5]],
+    ['function', transaction, [promise, undefined]],
+    ['max', (value) => server.pool({ max: value }), ['5', promise]],
+    ['"max"', () => server.pool(wrong({ maxx: 1 })), [0]],
+    ['args', server.psql, notText],
+    ['input', (value) => server.psql([], { input: value }), [promise, 5]],
+    ['dump', server.pgRestore, [...notText, 'a.dump']],
+  ]);
 });
 
 test('a transaction resolves only if it has committed, or was told to roll back', async () => {

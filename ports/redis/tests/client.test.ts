@@ -43,6 +43,18 @@ test(exact, async () => {
   await assert.rejects(command('HELLO', 3), { code: 'ENOTSUP' });
 });
 
+test('arguments are bytes in any form, and mistakes are named', async (t) => {
+  for (const form of formsOf(new TextEncoder().encode('héllo')))
+    assert.equal(await command('ECHO', wrong(form)), 'héllo');
+  await assertNamed(t, [
+    ['argument 1', (value) => command('ECHO', value), [promise, null, {}]],
+    ['channel', (value) => subscribe(value, () => undefined), notText],
+    ['callback', (value) => subscribe('a', value), [promise, undefined]],
+    ['"onReconnect"', () => subscribe('a', String, wrong({ onreconnect: String })), [0]],
+    ['options', (value) => subscribe('a', String, value), [promise, 5]],
+  ]);
+});
+
 test('a blocking command holds up no other, and its loss has an unknown outcome', async () => {
   for (const words of [
     ['MULTI'],
@@ -139,16 +151,4 @@ test('a page downloads the client at its first command, and the package has its 
     'utf8',
   );
   assert.match(notices, /@redis\/client \S+ \(MIT\)\s+MIT License/);
-});
-
-test('arguments are bytes in any form, and mistakes are named', async (t) => {
-  for (const form of formsOf(new TextEncoder().encode('héllo')))
-    assert.equal(await command('ECHO', wrong(form)), 'héllo');
-  await assertNamed(t, [
-    ['argument 1', (value) => command('ECHO', value), [promise, null, {}]],
-    ['channel', (value) => subscribe(value, () => undefined), notText],
-    ['callback', (value) => subscribe('a', value), [promise, undefined]],
-    ['"onReconnect"', () => subscribe('a', String, wrong({ onreconnect: String })), [0]],
-    ['options', (value) => subscribe('a', String, value), [promise, 5]],
-  ]);
 });
