@@ -121,9 +121,9 @@ test('the client and its programs take bytes in each form, and name mistakes', a
     ['function', transaction, [promise, undefined]],
     ['max', (value) => server.pool({ max: value }), ['5', promise]],
     ['"max"', () => server.pool(wrong({ maxx: 1 })), [0]],
-    ['args', server.psql, notText],
+    ['args', (value) => server.psql(value), notText],
     ['input', (value) => server.psql([], { input: value }), [promise, 5]],
-    ['dump', server.pgRestore, [...notText, 'a.dump']],
+    ['dump', (value) => server.pgRestore(value), [...notText, 'a.dump']],
   ]);
 });
 
