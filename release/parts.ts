@@ -275,7 +275,13 @@ export const packageParts: Part[] = [
     ...{ releaseOnly, needs, ports: ['postgres-18'] },
     env: { BACKTAB_SERVER: 'postgres-18' },
   }),
-  node('sharing-firefox', 'tests/browser/sharing/*', {
+  ...['redis', 'postgres-18', 'mariadb-11', 'valkey-9'].map((port) =>
+    node('database-life', 'tests/browser/sharing/database-life', {
+      ...{ releaseOnly: port !== 'redis', needs, ports: [port] },
+      env: { BACKTAB_SERVER: port },
+    }),
+  ),
+  node('sharing-firefox', 'tests/browser/sharing/!(database-life)', {
     ...{ long, ports: ['redis'] },
     env: { BACKTAB_TEST_BROWSER: 'firefox', BACKTAB_ROUNDS: '20' },
   }),

@@ -1,5 +1,9 @@
 /** The types of MariaDB's client. */
-import type { PoolOptions, RowOptions as QueryOptions } from '../shared/client/types.ts';
+import type {
+  AbortOptions,
+  PoolOptions,
+  RowOptions as QueryOptions,
+} from '../shared/client/types.ts';
 
 export type { PoolOptions, QueryOptions };
 
@@ -48,7 +52,8 @@ export interface QueryError extends Error {
  *
  * @param params - A value for each `?`, of the types in {@link QueryResult}. `undefined` is NULL, an object is
  *   JSON, and an array is a list, as for `IN (?)`, so pass a JSON array as text. A string with a backslash fits
- *   only where an expression does, and so not after `COMMENT` or `IDENTIFIED BY`.
+ *   only where an expression does, and so not after `COMMENT` or `IDENTIFIED BY`. A typed array is its bytes, and a
+ *   bigint inside JSON becomes a string.
  */
 export type Query = <Row = Record<string, unknown>>(
   sql: string,
@@ -63,8 +68,11 @@ export interface Transaction {
   readonly rollback: () => Promise<void>;
 }
 
-/** The options of a transaction, which MariaDB cannot change once it has begun. */
-export interface TransactionOptions {
+/**
+ * The options of a transaction, which MariaDB cannot change once it has begun. Aborting `signal` cancels its
+ * statement and rolls it back, unless its commit has begun.
+ */
+export interface TransactionOptions extends AbortOptions {
   readonly isolationLevel?:
     | 'read uncommitted'
     | 'read committed'

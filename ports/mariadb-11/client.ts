@@ -1,9 +1,10 @@
 /** The entry of MariaDB's client, which is a file of its own in the package. */
 import { checks } from 'backtab/server';
+import { abortably } from '../shared/client/abort.ts';
 import { boundariesOf } from '../shared/client/boundaries.ts';
 import { Connector } from '../shared/client/connector.ts';
 import type { Endpoint } from '../shared/client/endpoint.ts';
-import { coded, rolledBack } from '../shared/client/errors.ts';
+import { coded, rolledBack, warnOfRole } from '../shared/client/errors.ts';
 import { Lease, lender } from '../shared/client/lease.ts';
 import { Pool } from '../shared/client/pool.ts';
 import { checkQuery, SqlSession } from '../shared/client/sql-session.ts';
@@ -15,6 +16,10 @@ import type { Result } from './values.ts';
 /** The most scripts that run concurrently. By default, the server admits 151 connections. */
 const MAX_SCRIPTS = 100;
 
+const transactionFields = checks.uncheckedFields(
+  ...['isolationLevel', 'accessMode', 'withConsistentSnapshot', 'signal'],
+);
+
 export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
   const connector = new Connector(endpoint);
   const open = (): Promise<MariaDBConnection> => MariaDBConnection.open(connector, false);
@@ -25,6 +30,7 @@ export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
   const scripts = new Set<Promise<unknown>>();
   /** Set after a script that was only `BEGIN`, whose caller may believe that a transaction is open. */
   let strayBegin: { generation: number | undefined } | undefined;
+  let mayHaveRole = false;
 
   /** Scripts go on committing after it, as in release 0.2, which had no calls with `params`. */
   function checkStrayBegin(sql: string, isScript: boolean): void {
@@ -41,7 +47,10 @@ export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
   async function runScript(sql: string, options: Types.QueryOptions): Promise<Result> {
     const connection = await fresh.acquire();
     try {
-      return withTextRows(await connection.runScript(sql, options), connection.textRows);
+      const result = await connector.stalls.follow(connection.runScript(sql, options));
+      return withTextRows(result, connection.textRows);
+    } catch (error) {
+      return await connector.explain(error);
     } finally {
       fresh.release(connection, false);
     }
@@ -58,6 +67,7 @@ export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
     // A script gives up its turn as soon as it has begun.
     const [result] = await session.turns.take(async (): Promise<[Result | Promise<Result>]> => {
       const isScript = params === undefined && !session.isInTransaction;
+      options.signal?.throwIfAborted();
       checkStrayBegin(sql, isScript);
       if (isScript) {
         const script = runScript(sql, options).finally(() => scripts.delete(script));
@@ -65,21 +75,34 @@ export function clientOf(endpoint: Endpoint): Types.MariaDBClient {
         return [script];
       }
       await Promise.allSettled(scripts);
+      mayHaveRole ||= /\bset\s+role\b/i.test(sql);
       const typed = await session.run(sql, params, options);
       return [params ? typed : withTextRows(typed, session.connection?.textRows ?? [])];
     });
     return await result;
   }
 
+  async function checkRole(): Promise<void> {
+    if (!mayHaveRole) return;
+    mayHaveRole = false;
+    // A lost session has no role.
+    const asking = session.connection?.run('SELECT 1 WHERE CURRENT_ROLE() IS NOT NULL', [], {});
+    const result = await asking?.catch(() => undefined);
+    if (result?.rowCount === 1) warnOfRole();
+  }
+
   const { transaction } = poolOf(new Pool(connector, open));
+  const abortableQuery: typeof query = (sql, params, given) =>
+    abortably(given, (options) => query(sql, params, options));
   return {
     // cast: the result without `params` is an array too.
-    query: query as unknown as Types.MariaDBClient['query'],
-    async transaction(...args) {
-      await session.turns.idle;
-      await Promise.allSettled(scripts);
-      return await transaction(...args);
-    },
+    query: abortableQuery as unknown as Types.MariaDBClient['query'],
+    transaction: (work, given) =>
+      abortably(given, async (options) => {
+        await session.turns.take(checkRole);
+        await Promise.allSettled(scripts);
+        return await transaction(work, options);
+      }),
     pool: (options) => Promise.resolve().then(() => poolOf(new Pool(connector, open, options))),
   };
 }
@@ -95,11 +118,14 @@ function poolOf(pool: Pool<MariaDBConnection>): Types.Pool {
   const take = async () => new Lease<Result>(pool, await pool.acquire());
   const lend = lender(pool, asMysql2);
   return {
-    query: async (...args) => await (await take()).queryOnce(...args),
-    async transaction(work, options) {
-      const begin = beginningOf(options);
-      return await (await take()).transact(work, begin);
-    },
+    query: (sql, params, given) =>
+      abortably(given, async (options) => await (await take()).queryOnce(sql, params, options)),
+    transaction: (work, given) =>
+      abortably(given, async (own) => {
+        const options = checks.lenientOptions('transaction', own, transactionFields);
+        const begin = beginningOf(options);
+        return await (await take()).transact(work, options, begin);
+      }),
     getConnection(callback) {
       // cast: only Kysely knows the type.
       const answer = callback as (error: unknown, connection?: object) => void;
@@ -113,9 +139,7 @@ function poolOf(pool: Pool<MariaDBConnection>): Types.Pool {
   };
 }
 
-function beginningOf(given: Types.TransactionOptions | undefined): string {
-  const fields = checks.uncheckedFields('isolationLevel', 'accessMode', 'withConsistentSnapshot');
-  const options = checks.lenientOptions('transaction', given, fields);
+function beginningOf(options: Types.TransactionOptions): string {
   const { isolationLevel: level, accessMode, withConsistentSnapshot } = options;
   if (![level, accessMode].every((words) => /^[a-z ]*$/i.test(words ?? '')))
     throw new TypeError(

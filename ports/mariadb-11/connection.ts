@@ -1,5 +1,6 @@
 /** One connection of the client. */
 import { bytesOf } from 'backtab/server';
+import { cancellable, type Cancellation } from '../shared/client/abort.ts';
 import type { Connector } from '../shared/client/connector.ts';
 import { loginIn } from '../shared/client/endpoint.ts';
 import { coded, outcomeUnknown } from '../shared/client/errors.ts';
@@ -19,12 +20,16 @@ const interruptions = [1053, 1927];
 /** ER_CHECKREAD, ER_LOCK_WAIT_TIMEOUT, ER_LOCK_TABLE_FULL and ER_LOCK_DEADLOCK can undo a whole transaction. */
 const conflicts = [1020, 1205, 1206, 1213];
 
-export class MariaDBConnection implements SqlConnection<Result> {
+const ER_QUERY_INTERRUPTED = 1317;
+
+export class MariaDBConnection implements SqlConnection<Result>, Cancellation {
   readonly wire: Wire;
   hasRolledBack = false;
   readonly #client: Client;
+  readonly #connector: Connector;
 
-  private constructor(wire: Wire) {
+  private constructor(connector: Connector, wire: Wire) {
+    this.#connector = connector;
     this.wire = wire;
     this.#client = new Client(wire);
   }
@@ -32,7 +37,7 @@ export class MariaDBConnection implements SqlConnection<Result> {
   /** @param isForScript - Whether it is to be like that of the client `mariadb`, instead of a driver's. */
   static open(connector: Connector, isForScript: boolean): Promise<MariaDBConnection> {
     return connector.open(async (wire) => {
-      const connection = new MariaDBConnection(wire);
+      const connection = new MariaDBConnection(connector, wire);
       await connection.#client.logIn(loginIn(connector.endpoint.url), !isForScript);
       // The server's settings may say otherwise.
       if (!isForScript) await connection.#client.execute('SET NAMES utf8mb4, autocommit = 1');
@@ -53,7 +58,8 @@ export class MariaDBConnection implements SqlConnection<Result> {
     this.hasRolledBack = false;
     const text = withParameters(sql, params, this.#client.sqlMode);
     try {
-      const result = await this.#request(() => this.#client.execute(text), options);
+      const send = () => this.#request(() => this.#client.execute(text), options);
+      const result = await cancellable(this, options, send);
       if (this.#usesUtf8) return result;
       throw coded(
         'ENOTSUP',
@@ -65,10 +71,22 @@ export class MariaDBConnection implements SqlConnection<Result> {
   }
 
   runScript(sql: string, options: QueryOptions): Promise<Result> {
-    return this.#request(
-      () => runScript(this.#client, bytesOf(sql), { isVerbatim: true }),
-      options,
-    );
+    const send = () => runScript(this.#client, bytesOf(sql), { isVerbatim: true });
+    return cancellable(this, options, () => this.#request(send, options));
+  }
+
+  async cancel(): Promise<void> {
+    const other = await MariaDBConnection.open(this.#connector, true);
+    try {
+      // After a restart, the number would be that of another connection.
+      if (this.wire.isOpen) await other.run(`KILL QUERY ${this.#client.id}`, [], {});
+    } finally {
+      other.close();
+    }
+  }
+
+  isCancellation(error: unknown): boolean {
+    return error instanceof MariaDBError && error.errno === ER_QUERY_INTERRUPTED;
   }
 
   rollbackResult(): Result {

@@ -3,28 +3,24 @@
  * transactions, so this one adds them to the latter.
  */
 import { is, type DrizzleConfig, type SQL, type TablesRelationalConfig } from 'drizzle-orm';
+import * as core from 'drizzle-orm/mysql-core';
+import { drizzle as proxy, MySqlRemoteSession, type RemoteCallback } from 'drizzle-orm/mysql-proxy';
 import {
-  MySqlBinary,
-  MySqlDatabase,
-  MySqlDialect,
-  MySqlVarBinary,
-  type MySqlPreparedQueryConfig,
-  type MySqlQueryResultHKT,
-  type PreparedQueryHKTBase,
-} from 'drizzle-orm/mysql-core';
-import {
-  MySqlProxyTransaction,
-  MySqlRemoteSession,
-  type RemoteCallback,
-} from 'drizzle-orm/mysql-proxy';
-import {
+  exportOf,
   inSavepoint,
   membersOf,
   poolOnDemand,
   settingsOf,
+  withBuffers,
   type Schema,
   type Settings,
 } from '../shared/client/drizzle.ts';
+import {
+  migrationsOf,
+  runMigrations,
+  type MigrateOptions,
+  type Migration,
+} from '../shared/client/drizzle-migrations.ts';
 import type {
   MariaDBClient,
   Pool,
@@ -33,63 +29,85 @@ import type {
   QueryResult,
   TransactionOptions,
 } from './client-types.ts';
+import { codecsOf, textOf } from './drizzle-codecs.ts';
+
+export type { MigrateOptions };
 
 /** Tells Drizzle what `execute` resolves to. As with mysql2, the first element is the rows if there are columns. */
-export interface ResultKind extends MySqlQueryResultHKT {
+export interface ResultKind extends core.MySqlQueryResultHKT {
   readonly type: [
     { insertId: number; affectedRows: number; changedRows: number },
     QueryResult['fields'],
   ];
 }
 
-/** Drizzle's database. */
-export type Database<Tables extends Schema = Record<string, never>> = MySqlDatabase<
-  ResultKind,
-  PreparedQueryHKTBase,
-  Tables
->;
+/* oxlint-disable typescript/ban-ts-comment -- each version of Drizzle lacks the other's types */
+/** @ts-ignore */
+type Database0<T extends Schema> = core.MySqlDatabase<ResultKind, core.PreparedQueryHKTBase, T>;
+/** @ts-ignore */
+type Database1<Tables> = core.MySqlAsyncDatabase<ResultKind, Tables>;
+/** @ts-ignore */
+type Config<Tables extends Schema> = DrizzleConfig<Tables>;
+/* oxlint-enable typescript/ban-ts-comment */
 
-/** MariaDB has no `LATERAL`, which the other mode uses. */
+/** Drizzle's database. `Tables` is the schema in version 0, and the relations in version 1. */
+export type Database<Tables extends Schema = Record<string, never>> =
+  'MySqlAsyncDatabase' extends keyof typeof core ? Database1<Tables> : Database0<Tables>;
+
+// cast: version 1 has renamed these classes, and has made a method this function.
+const version1 = exportOf(core, 'MySqlAsyncDatabase') as typeof core.MySqlDatabase | undefined;
+const BaseTransaction = exportOf(
+  core,
+  version1 ? 'MySqlAsyncTransaction' : 'MySqlTransaction',
+) as typeof core.MySqlTransaction;
+const migrate1 = exportOf(core, 'migrate') as
+  | ((migrations: Migration[], database: unknown, config: object) => Promise<unknown>)
+  | undefined;
+
+/** MariaDB has no `LATERAL`, which the other mode of version 0 uses. */
 const MODE = 'planetscale';
 
-class Transaction extends MySqlProxyTransaction<Schema, TablesRelationalConfig> {
+class Transaction extends BaseTransaction<
+  ResultKind,
+  core.PreparedQueryHKTBase,
+  Schema,
+  TablesRelationalConfig
+> {
   override transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
     return inSavepoint(this, work);
   }
 }
 
-class Session extends MySqlRemoteSession<Schema, TablesRelationalConfig> {
-  readonly #pool: () => Promise<Pool>;
-  readonly #settings: Settings;
+/** Where a session's statements run. */
+type Target = () => Promise<Pick<Pool, 'query' | 'transaction'>>;
 
-  /** @param own - The `query` of its transaction, if it has one. */
-  constructor(pool: () => Promise<Pool>, dialect: MySqlDialect, settings: Settings, own?: Query) {
+class Session extends MySqlRemoteSession<Schema, TablesRelationalConfig> {
+  private readonly target: Target;
+  private readonly settings: Settings<core.MySqlDialect>;
+
+  constructor(target: Target, settings: Settings<core.MySqlDialect>) {
     const run: RemoteCallback = async (text, params, method) => {
-      const query = own ?? (await pool()).query;
+      const { query } = await target();
+      const rowMode = method === 'all' ? 'array' : 'object';
       // Drizzle's columns parse dates themselves.
-      if (method === 'all')
-        return { rows: (await query(text, params, { dates: 'text', rowMode: 'array' })).rows };
-      const { rows, fields, rowCount, insertId, changedRows } = await query(text, params, {
-        dates: 'text',
-      });
-      return {
-        rows: [
-          fields.length > 0 ? rows : { affectedRows: rowCount, insertId, changedRows },
-          fields,
-        ],
-      };
+      const { rows, fields, rowCount, insertId, changedRows } = withBuffers(
+        await query(text, params, { dates: 'text', rowMode }),
+      );
+      if (method === 'all') return { rows };
+      const header = { affectedRows: rowCount, insertId, changedRows };
+      return { rows: [fields.length > 0 ? rows : header, fields] };
     };
-    super(run, dialect, settings.schema, settings.options);
-    this.#pool = pool;
-    this.#settings = settings;
+    super(run, settings.dialect, settings.tables, settings.options);
+    this.target = target;
+    this.settings = settings;
   }
 
-  override prepareQuery<T extends MySqlPreparedQueryConfig>(
+  override prepareQuery<T extends core.MySqlPreparedQueryConfig>(
     ...[query, fields, ...rest]: Parameters<
       MySqlRemoteSession<Schema, TablesRelationalConfig>['prepareQuery']
     >
   ) {
-    for (const { field } of fields ?? []) acceptBytes(field);
+    if (!version1) for (const { field } of fields ?? []) acceptBytes(field);
     return super.prepareQuery<T>(query, fields, ...rest);
   }
 
@@ -98,41 +116,93 @@ class Session extends MySqlRemoteSession<Schema, TablesRelationalConfig> {
   }
 
   override async transaction<T>(
-    work: (transaction: Transaction) => Promise<T>,
+    work: (transaction: never) => Promise<T>,
     config?: TransactionOptions,
   ): Promise<T> {
-    const pool = await this.#pool();
-    return await pool.transaction(({ query }) => {
-      const session = new Session(this.#pool, this.dialect, this.#settings, query);
-      // cast: Drizzle declares a session without a schema.
-      return work(new Transaction(this.dialect, session as never, this.#settings.schema, 0, MODE));
+    const { dialect, tables } = this.settings;
+    const { transaction: begin } = await this.target();
+    return await begin(({ query }) => {
+      // cast: Drizzle declares a session without a schema, and the proxy driver its own class.
+      const session = sessionOn(query, this.settings) as never;
+      return work(new Transaction(dialect, session, tables, 0, MODE) as never);
     }, config);
   }
 }
 
-/** Drizzle decodes its binary columns as text with `Buffer`, which a page lacks, and takes other bytes for bits. */
+/** The session of an open transaction. A migrator's own transaction becomes part of it. */
+function sessionOn(query: Query, settings: Settings<core.MySqlDialect>): Session {
+  const rollback = (): Promise<void> => query('ROLLBACK').then(() => undefined);
+  const transaction: Pool['transaction'] = async (work) => await work({ query, rollback });
+  return new Session(() => Promise.resolve({ query, transaction }), settings);
+}
+
+function databaseOn(session: Session, { dialect, tables }: Settings<core.MySqlDialect>) {
+  // cast: as above.
+  return new (version1 ?? core.MySqlDatabase)(dialect, session as never, tables, MODE);
+}
+
+/** Version 0 decodes its binary columns as text with `Buffer`, which a page lacks, and takes other bytes for bits. */
 function acceptBytes(column: unknown): void {
-  if (!is(column, MySqlBinary) && !is(column, MySqlVarBinary)) return;
-  column.mapFromDriverValue = (value) =>
-    typeof value === 'string' ? value : new TextDecoder('utf-8', { ignoreBOM: true }).decode(value);
+  if (is(column, core.MySqlBinary) || is(column, core.MySqlVarBinary))
+    column.mapFromDriverValue = textOf;
 }
 
 /**
  * Returns Drizzle's database on a new pool of the server, in a page or in Node.js. As with any driver, MariaDB
  * refuses the SQL of some relational queries, such as `with` for a `one` relation.
  *
- * @param config - Drizzle's options, such as `schema`, and the pool's `max`.
+ * @param config - Drizzle's options, such as `schema` or `relations`, and the pool's `max`.
  */
 export function drizzle<Tables extends Schema = Record<string, never>>(
   server: MariaDBClient,
-  config: DrizzleConfig<Tables> & PoolOptions = {},
+  config: Config<Tables> & PoolOptions = {},
 ): Database<Tables> & { $client: MariaDBClient } {
-  const settings = settingsOf(server, config);
-  for (const { columns } of Object.values(settings.schema?.schema ?? {}))
+  const own = { ...(version1 && { codecs: codecsOf(core) }), ...config };
+  const settings = settingsOf<core.MySqlDialect>(server, own, proxy);
+  const database = databaseOn(new Session(poolOnDemand(server, config), settings), settings);
+  for (const { columns } of Object.values<{ columns: object }>(database._.schema ?? {}))
     Object.values(columns).forEach(acceptBytes);
-  const dialect = new MySqlDialect(config);
-  const session = new Session(poolOnDemand(server, config), dialect, settings);
-  const database = new MySqlDatabase(dialect, session, settings.schema, MODE);
   // cast: the session's results and the schema have these types.
   return Object.assign(database, membersOf(server, settings)) as never;
+}
+
+/** It waits for up to a year. The end of the connection releases it. */
+const LOCK = "SELECT 1 WHERE GET_LOCK('drizzle migrations', 31536000)";
+
+const FIND_TABLE =
+  'SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?';
+
+/**
+ * Applies the migrations that the database lacks, with Drizzle's own migrator and table, in a page or in Node.js.
+ * Concurrent calls from any tab wait for each other. MariaDB commits each change of the schema, so a migration
+ * that fails or is interrupted stays applied in part.
+ *
+ * @param database - The result of {@link drizzle}.
+ */
+export async function migrate(
+  database: { readonly $client: MariaDBClient },
+  options: MigrateOptions,
+): Promise<void> {
+  const server = (Object(database) as Partial<typeof database>).$client;
+  if (server === undefined)
+    throw new TypeError('migrate takes the result of drizzle(server) first');
+  const migrations = await migrationsOf(options, version1 !== undefined);
+  const settings = settingsOf<core.MySqlDialect>(server, {}, proxy);
+  const pool = await server.pool({ max: 1 });
+  try {
+    await pool.transaction(async ({ query }) => {
+      if ((await query(LOCK)).rowCount === 0)
+        throw new Error('the wait for the migrations of another tab was interrupted; try again');
+      const session = sessionOn(query, settings);
+      const hasTable = async (name: string) => (await query(FIND_TABLE, [name])).rowCount > 0;
+      await runMigrations(migrations, options, hasTable, (due) =>
+        migrate1
+          ? migrate1(due, databaseOn(session, settings), options)
+          : // cast: it reads no folder.
+            settings.dialect.migrate(due, session, options as never),
+      );
+    });
+  } finally {
+    await pool.end();
+  }
 }

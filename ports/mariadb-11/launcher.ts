@@ -10,6 +10,7 @@ import {
   type Storage,
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
+import { followInit } from '../shared/init-record.ts';
 import { readScheme } from '../shared/scheme.ts';
 import { readInit } from '../shared/scripts.ts';
 import { CLOCK } from './clock.ts';
@@ -87,7 +88,10 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
     const login = loginOf(options);
     warnOfDockerVariables('MariaDB', dockerVariablesOf(login), options, storage);
     const directory = await dataDirectoryOf(settingOf(options, 'datadir'), storage);
-    const isNew = await prepare(directory, options, storage);
+    const hadData = await hasData(directory, storage);
+    if (hadData) await checkVersion(directory, storage);
+    const isNew = !hadData && (await create(directory, options, storage));
+    const record = await followInit('MariaDB', options, storage, directory, !hadData);
     const isSetUp = origin && JSON.stringify(login) === JSON.stringify(loginOf(origin));
     const script =
       (isSetUp ? '' : await setUpScriptOf(login, origin?.password !== undefined)) +
@@ -108,7 +112,7 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
           ...(script !== '' && { init_file: SET_UP_FILE }),
         }),
       ],
-      files: script === '' ? {} : { [SET_UP_FILE]: SET_UP_SESSION + script },
+      files: { ...record, ...(script !== '' && { [SET_UP_FILE]: SET_UP_SESSION + script }) },
       images: await zoneImagesOf(options, storage),
       port,
       shutdown: 'SIGTERM',
@@ -140,16 +144,12 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
   },
 });
 
-/** Creates the data directory if there is none. Resolves to whether it has yet to get `init`. */
-async function prepare(
+/** Creates the data directory. Resolves to whether it has yet to get `init`. */
+async function create(
   directory: string,
   options: MariaDBOptions,
   storage: Storage,
 ): Promise<boolean> {
-  if (await hasData(directory, storage)) {
-    await checkVersion(directory, storage);
-    return false;
-  }
   // A disk must not keep a directory that was loaded in part, since the next start would accept it.
   const loadsFirst = storage.isPersistent(directory) && options.init !== undefined;
   await storage.install(loadsFirst ? loaded(options) : preparedDisk(), DATA, directory);

@@ -133,6 +133,8 @@ export class Client implements Session {
   #sequence = 0;
   #status = 0;
   warningCount = 0;
+  /** The connection's number, for `KILL`. */
+  id = 0;
 
   constructor(server: Pick<Conversation, 'send' | 'receive'>) {
     this.#server = server;
@@ -159,6 +161,7 @@ export class Client implements Session {
     const greeting = await this.#receive();
     // After the version and the connection's number, the salt comes in two parts.
     const at = greeting.indexOf(0) + 5;
+    this.id = integerOf(greeting.subarray(at - 4, at));
     const salt = binary.concatenate([
       greeting.subarray(at, at + 8),
       greeting.subarray(at + 27, at + 39),

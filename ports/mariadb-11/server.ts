@@ -47,7 +47,12 @@ export interface MariaDBServer extends Server, MariaDBClient {}
 export async function start(options: MariaDBOptions = {}): Promise<MariaDBServer> {
   const server = await mariadb.start(options);
   const methods = ['query', 'transaction', 'pool'] as const;
-  return withLazyClient<MariaDBClient>(server, methods, () => import('./client.ts'));
+  return withLazyClient<MariaDBClient>(
+    server,
+    methods,
+    () => import('./client.ts'),
+    options.shared,
+  );
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */

@@ -3,6 +3,7 @@ import { escape, format, raw, type SqlMode, type SqlValue } from 'sql-escaper';
 import { shaped } from '../shared/client/sql-session.ts';
 import { bufferOf, integerOf, isDate, isoOf, textOfObject } from '../shared/client/values.ts';
 import type { QueryOptions, QueryResult } from './client-types.ts';
+import { literalOf } from './literals.ts';
 import type { Answer, Column } from './protocol.ts';
 
 /** Its rows fit the type that the caller states. */
@@ -33,7 +34,7 @@ export function withParameters(sql: string, params: readonly unknown[], mode: Sq
 
 function parameterOf(value: unknown): SqlValue {
   if (value === null || value === undefined) return null;
-  if (typeof value === 'string') return literalOf(value);
+  if (typeof value === 'string') return raw(literalOf(value));
   if (typeof value === 'bigint' || typeof value === 'boolean') return value;
   if (typeof value === 'number') {
     if (!Number.isFinite(value))
@@ -49,19 +50,7 @@ function parameterOf(value: unknown): SqlValue {
   }
   if (isDate(value)) return isoOf(value).slice(0, -1).replace('T', ' ');
   // The library would turn an object's members into SQL.
-  return bufferOf(value) ?? literalOf(textOfObject(value));
-}
-
-/**
- * It has no backslash, whose meaning depends on `sql_mode` and the character set. An earlier statement of the same
- * call can change these, and the rest of the text would then run as SQL.
- */
-function literalOf(text: string): SqlValue {
-  return raw(
-    text.includes('\\')
-      ? ` _utf8mb4 X'${Buffer.from(text).toString('hex')}'`
-      : `'${text.replaceAll("'", "''")}'`,
-  );
+  return bufferOf(value) ?? raw(literalOf(textOfObject(value)));
 }
 
 export function resultOf(answer: Answer | undefined, options: QueryOptions): Result {

@@ -1,12 +1,17 @@
 /** The types of PostgreSQL's client. */
-import type { ListenOptions, PoolOptions, RowOptions } from '../shared/client/types.ts';
+import type {
+  AbortOptions,
+  ListenOptions,
+  PoolOptions,
+  RowOptions,
+} from '../shared/client/types.ts';
 
-export type { ListenOptions, PoolOptions };
+export type { AbortOptions, ListenOptions, PoolOptions };
 
 /** The options of a query. */
 export interface QueryOptions extends RowOptions {
   /** The data for one `COPY … FROM STDIN`. */
-  readonly input?: string | Uint8Array | Blob;
+  readonly input?: string | ArrayBufferView | ArrayBuffer | Blob;
 }
 
 /**
@@ -60,7 +65,8 @@ export interface QueryError extends Error {
  *
  * @param params - The values of `$1`, `$2` and so on, of the types in {@link QueryResult}. `undefined` is NULL.
  *   An object is sent as JSON. So is an array, unless the parameter has an array type. A string is always sent as
- *   it is, so for `json` it must be JSON.
+ *   it is, so for `json` it must be JSON. A bigint inside JSON becomes a string. A typed array is its bytes for
+ *   `bytea`, and otherwise an array.
  */
 export type Query = <Row = Record<string, unknown>>(
   sql: string,
@@ -90,6 +96,8 @@ interface KyselyQuery {
 
 /** Connections that are opened on demand, and closed after ten idle seconds. */
 export interface Pool {
+  /** Kysely's types demand it. @hidden */
+  readonly options: object;
   /** Runs SQL on any of them. */
   readonly query: Query;
   /** As the server's `transaction`. */
@@ -115,8 +123,13 @@ export interface PostgresClient {
    *
    * The server's `query` stays outside it. That fails with the code `40P01` if it waits for a lock of a transaction
    * that has been idle for five seconds, since each may be waiting for the other.
+   *
+   * @param options - Aborting `signal` cancels its statement and rolls it back, unless its commit has begun.
    */
-  readonly transaction: <T>(work: (transaction: Transaction) => T | Promise<T>) => Promise<T>;
+  readonly transaction: <T>(
+    work: (transaction: Transaction) => T | Promise<T>,
+    options?: AbortOptions,
+  ) => Promise<T>;
   /**
    * Calls `callback` with the payload of each `NOTIFY`, also after a restore, a crash or a takeover. Resolves, once
    * the server listens, to a function that ends this subscription.

@@ -1,7 +1,9 @@
 /** The entry of PostgreSQL's client, which is a file of its own in the package. */
 import { bytesOf, checks } from 'backtab/server';
+import { abortably } from '../shared/client/abort.ts';
 import { Connector } from '../shared/client/connector.ts';
 import type { Endpoint } from '../shared/client/endpoint.ts';
+import { warnOfRole } from '../shared/client/errors.ts';
 import { Lease, lender } from '../shared/client/lease.ts';
 import { Pool } from '../shared/client/pool.ts';
 import { SqlSession } from '../shared/client/sql-session.ts';
@@ -10,12 +12,14 @@ import type * as Types from './client-types.ts';
 import { PostgresConnection, type Result } from './connection.ts';
 import { DeadlockWatch } from './deadlock-watch.ts';
 
+const transactionFields = checks.uncheckedFields('signal');
+
 export function clientOf(endpoint: Endpoint): Types.PostgresClient {
   const connector = new Connector(endpoint);
   const open = (): Promise<PostgresConnection> => PostgresConnection.open(connector);
   const subscriptions = new Subscriptions(connector, open);
   const session = new SqlSession<Result, PostgresConnection>(connector, openAfterListener);
-  const watch = new DeadlockWatch(open, () => session.connection?.pid);
+  const watch = new DeadlockWatch(open, () => session.connection?.key.pid);
 
   /** After a restart, this client's own notifications must not precede its `LISTEN`. */
   async function openAfterListener(): Promise<PostgresConnection> {
@@ -28,18 +32,15 @@ export function clientOf(endpoint: Endpoint): Types.PostgresClient {
     const pool = new Pool(connector, openAfterListener, options);
     const take = async () => new Lease<Result, PostgresConnection>(pool, await pool.acquire());
     return {
-      async query(...args) {
-        const lease = await take();
-        return await lease.queryOnce(...args);
-      },
-      async transaction(work, ...more: unknown[]) {
-        if (checks.classOf(more[0]) === 'Object')
-          checks.warnOnce(
-            'transaction: its options are ignored; run SET TRANSACTION in it instead',
-          );
-        const lease = await take();
-        return await watch.transaction(lease.connection.pid, lease.transact(work));
-      },
+      options: {},
+      query: (sql, params, given) =>
+        abortably(given, async (own) => await (await take()).queryOnce(sql, params, own)),
+      transaction: (work, given) =>
+        abortably(given, async (own) => {
+          const checked = checks.lenientOptions('transaction', own, transactionFields);
+          const lease = await take();
+          return await watch.transaction(lease.connection.key.pid, lease.transact(work, checked));
+        }),
       connect: lender(pool, (lease) => ({
         // cast: the further signatures are only for Kysely's types.
         query: lease.query as Types.PoolConnection['query'],
@@ -54,12 +55,20 @@ export function clientOf(endpoint: Endpoint): Types.PostgresClient {
 
   const { transaction } = poolOf();
   return {
-    query: (...args) =>
-      session.turns.take(async () => {
-        await subscriptions.settled;
-        return await watch.query(session.run(...args));
+    query: (sql, params, given) =>
+      abortably(given, (options) =>
+        session.turns.take(async () => {
+          await subscriptions.settled;
+          return await watch.query(session.run(sql, params, options));
+        }),
+      ),
+    transaction: (work, given) =>
+      abortably(given, async (options) => {
+        // A lost session has no role.
+        const check = () => session.connection?.hasTakenRole().catch(() => false);
+        if ((await session.turns.take(check)) === true) warnOfRole();
+        return await transaction(work, options);
       }),
-    transaction: (...args) => session.turns.idle.then(() => transaction(...args)),
     async listen(channel, callback, options) {
       // The server would truncate a longer name.
       if (typeof channel !== 'string' || !/^[^\0]+$/.test(channel) || bytesOf(channel).length > 63)

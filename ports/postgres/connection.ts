@@ -3,6 +3,7 @@ import { binary, checks, JsonValue } from 'backtab/server';
 import type * as Messages from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
 import { serialize } from 'pg-protocol/dist/serializer.js';
+import { cancellable, type Cancellation } from '../shared/client/abort.ts';
 import { boundariesOf } from '../shared/client/boundaries.ts';
 import type { Connector } from '../shared/client/connector.ts';
 import { loginIn } from '../shared/client/endpoint.ts';
@@ -10,10 +11,17 @@ import { coded, codeOf, outcomeUnknown, rolledBack } from '../shared/client/erro
 import { shaped, type SqlConnection } from '../shared/client/sql-session.ts';
 import type { Subscriber } from '../shared/client/subscriptions.ts';
 import { bufferOf } from '../shared/client/values.ts';
-import type { Wire } from '../shared/client/wire.ts';
+import { Wire } from '../shared/client/wire.ts';
 import type { QueryOptions, QueryResult } from './client-types.ts';
-import { identifier, INVALID_PASSWORD, logIn, PostgresError, saslPrep } from './protocol.ts';
-import { isList, mayBeArray, parameterOf, parserOf } from './values.ts';
+import {
+  identifier,
+  INVALID_PASSWORD,
+  logIn,
+  PostgresError,
+  saslPrep,
+  type BackendKey,
+} from './protocol.ts';
+import { isList, mayBeArray, parameterOf, parserOf, type TypeInfo } from './values.ts';
 
 /** Its rows fit the type that the caller states. */
 export type Result = QueryResult<never>;
@@ -24,13 +32,18 @@ const MAX_PARAMETERS = 0xffff;
 /** The SQLSTATEs of a server that is shutting down, recovering or starting. */
 const RESTARTING = /^57P0[123]$/;
 
-/** Finds the type of an array's elements, through any domains. Only `box` has another delimiter. */
-const FIND_ELEMENT = `WITH RECURSIVE chain(type, arrays) AS (
+export const QUERY_CANCELED = '57014';
+
+/** What may change the role, apart from a function. */
+const SETS_ROLE = /\bset\s+((session|local)\s+)?"?(role|session[\s_]+authorization)\b|set_config/i;
+
+/** Follows a type through its domains and to its elements. Only `box` has another delimiter. */
+const FIND_TYPES = `WITH RECURSIVE chain(type, arrays) AS (
     SELECT $1::pg_catalog.oid, 0
     UNION ALL SELECT CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END, arrays + (typtype <> 'd')::int
     FROM chain JOIN pg_catalog.pg_type ON oid = type
     WHERE typtype = 'd' OR arrays = 0 AND typcategory IN ('A', 'P') AND typelem <> 0 AND typdelim = ','
-  ) SELECT type FROM chain WHERE arrays = 1`;
+  ) SELECT type, arrays FROM chain`;
 
 /** The library's types do not tell messages apart by their names. */
 type Message =
@@ -63,21 +76,22 @@ interface Request extends PromiseWithResolvers<Answer> {
 
 const emptyAnswer = (): Answer => ({ fields: [], rows: [], tag: '' });
 
-export class PostgresConnection implements SqlConnection<Result>, Subscriber<string> {
+export class PostgresConnection implements SqlConnection<Result>, Subscriber<string>, Cancellation {
   readonly wire: Wire;
-  /** The process ID of its backend. */
-  readonly pid: number;
+  readonly key: BackendKey;
   onMessage: Subscriber<string>['onMessage'];
   /** `I` outside a transaction, `T` in one, and `E` after an error in one. */
   #status = 'I';
   #encoding = 'UTF8';
   #request: Request | undefined;
-  /** The type of the elements, for each type that was looked up. */
-  readonly #elements = new Map<number, number | undefined>();
+  #mayHaveRole = false;
+  readonly #connector: Connector;
+  readonly #types = new Map<number, TypeInfo>();
 
-  private constructor(wire: Wire, pid: number) {
+  private constructor(connector: Connector, wire: Wire, key: BackendKey) {
+    this.#connector = connector;
     this.wire = wire;
-    this.pid = pid;
+    this.key = key;
     const parser = new Parser();
     // cast: other messages are ignored.
     wire.pipe((chunk) => parser.parse(chunk, (message) => this.#receive(message as Message)));
@@ -92,7 +106,7 @@ export class PostgresConnection implements SqlConnection<Result>, Subscriber<str
     const attempt = (prepare: typeof saslPrep): Promise<PostgresConnection> =>
       connector.open(async (wire) => {
         try {
-          return new PostgresConnection(wire, await logIn(wire, login, prepare, {}));
+          return new PostgresConnection(connector, wire, await logIn(wire, login, prepare, {}));
         } catch (error) {
           if (!(error instanceof PostgresError)) throw error;
           throw coded(error.sqlState, error.message);
@@ -118,9 +132,13 @@ export class PostgresConnection implements SqlConnection<Result>, Subscriber<str
       await this.#exchange([serialize.query('ROLLBACK')]);
       throw rolledBack('one of its statements failed; use a savepoint to go on after an error');
     }
-    const { fields, rows, tag, output } = await (params.length === 0
-      ? this.#exchange([serialize.query(sql)], await inputOf(options))
-      : this.#execute(sql, params));
+    this.#mayHaveRole ||= SETS_ROLE.test(sql);
+    const input = options.input === undefined ? undefined : await inputOf(options.input);
+    const { fields, rows, tag, output } = await cancellable(this, options, () =>
+      params.length === 0
+        ? this.#exchange([serialize.query(sql)], input)
+        : this.#execute(sql, params, options.signal),
+    );
     if (!/^(UTF8|UNICODE|SQL_ASCII)$/.test(this.#encoding)) {
       await this.#exchange([serialize.query("SET client_encoding = 'UTF8'")]);
       throw coded(
@@ -130,7 +148,7 @@ export class PostgresConnection implements SqlConnection<Result>, Subscriber<str
     }
     for (const [index, { dataTypeID: type }] of fields.entries()) {
       const sample = rows.find((row) => row[index] !== null)?.[index];
-      const element = mayBeArray(type, sample) ? await this.#elementOf(type) : undefined;
+      const element = mayBeArray(type, sample) ? (await this.#typeOf(type)).element : undefined;
       const parse = parserOf(type, element, options);
       for (const row of rows) if (typeof row[index] === 'string') row[index] = parse(row[index]);
     }
@@ -142,6 +160,28 @@ export class PostgresConnection implements SqlConnection<Result>, Subscriber<str
       command: tag.replace(/( \d+)+$/, ''),
       ...(output && { output: binary.concatenate(output) }),
     };
+  }
+
+  async cancel(): Promise<void> {
+    const wire = new Wire(await this.#connector.endpoint.connect());
+    void wire.send(serialize.cancel(this.key.pid, this.key.secret));
+    await wire.awaiting(wire.closed);
+  }
+
+  isCancellation(error: unknown): boolean {
+    return codeOf(error) === QUERY_CANCELED;
+  }
+
+  /** Whether its statements since the last call have left it with another role than a new session has. */
+  async hasTakenRole(): Promise<boolean> {
+    if (!this.#mayHaveRole || this.#status === 'E') return false;
+    this.#mayHaveRole = false;
+    // Unlike SELECT, SHOW takes no snapshot, which would affect an open transaction.
+    const show = async (name: string): Promise<unknown> =>
+      (await this.#exchange([serialize.query(`SHOW ${name}`)])).rows[0]?.[0];
+    const { user } = loginIn(this.#connector.endpoint.url);
+    const role = await show('role');
+    return (role === 'none' ? await show('session_authorization') : role) !== user;
   }
 
   rollbackResult(): Result {
@@ -161,7 +201,7 @@ export class PostgresConnection implements SqlConnection<Result>, Subscriber<str
     this.wire.close();
   }
 
-  async #execute(text: string, params: readonly unknown[]): Promise<Answer> {
+  async #execute(text: string, params: readonly unknown[], signal?: AbortSignal): Promise<Answer> {
     const hasLists = params.some(isList);
     const limit = hasLists ? MAX_PARAMETERS >> 1 : MAX_PARAMETERS;
     if (params.length > limit)
@@ -173,9 +213,9 @@ export class PostgresConnection implements SqlConnection<Result>, Subscriber<str
     const values = [];
     for (const [index, value] of params.entries()) {
       const type = isList(value) ? described?.parameterTypes?.[index] : undefined;
-      const element = type === undefined ? undefined : await this.#elementOf(type);
-      values.push(parameterOf(value, element !== undefined));
+      values.push(parameterOf(value, type === undefined ? undefined : await this.#typeOf(type)));
     }
+    signal?.throwIfAborted();
     return await this.#exchange([
       parse,
       serialize.bind({ values }),
@@ -185,12 +225,15 @@ export class PostgresConnection implements SqlConnection<Result>, Subscriber<str
     ]);
   }
 
-  async #elementOf(type: number): Promise<number | undefined> {
-    if (!this.#elements.has(type)) {
-      const found = (await this.#execute(FIND_ELEMENT, [type])).rows.at(-1);
-      this.#elements.set(type, found && Number(found[0]));
-    }
-    return this.#elements.get(type);
+  async #typeOf(type: number): Promise<TypeInfo> {
+    const known = this.#types.get(type);
+    if (known !== undefined) return known;
+    const { rows } = await this.#execute(FIND_TYPES, [type]);
+    const [base = type, element] = ['0', '1']
+      .map((depth) => rows.findLast(([, arrays]) => arrays === depth))
+      .map((row) => row && Number(row[0]));
+    this.#types.set(type, { base, element });
+    return { base, element };
   }
 
   /** Sends messages in one write, and resolves to the last statement's answer. */
@@ -224,6 +267,7 @@ export class PostgresConnection implements SqlConnection<Result>, Subscriber<str
         break;
       case 'parameterStatus':
         if (message.parameterName === 'client_encoding') this.#encoding = message.parameterValue;
+        this.#mayHaveRole ||= /^(is_superuser|session_authorization)$/.test(message.parameterName);
         break;
       case 'copyOutResponse':
         current.output = [];
@@ -256,8 +300,7 @@ function errorOf(received: Omit<Messages.DatabaseError, 'name'>): Error {
   return Object.assign(new Error(received.message), Object.fromEntries(members));
 }
 
-async function inputOf({ input }: QueryOptions): Promise<Buffer | undefined> {
-  if (input === undefined) return undefined;
+async function inputOf(input: unknown): Promise<Buffer | undefined> {
   return bufferOf(await checks.loadBytes(checks.readContents(new JsonValue(input, ['input']))));
 }
 

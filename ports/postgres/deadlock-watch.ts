@@ -1,9 +1,9 @@
 import { coded, codeOf } from '../shared/client/errors.ts';
 import { every } from '../shared/client/timers.ts';
-import type { PostgresConnection } from './connection.ts';
+import { QUERY_CANCELED, type PostgresConnection } from './connection.ts';
 
 const PATIENCE_MS = 5000;
-const [QUERY_CANCELED, DEADLOCK_DETECTED] = ['57014', '40P01'];
+const DEADLOCK_DETECTED = '40P01';
 
 /** A waiter for a row may be queued behind another one, so the whole chain counts. */
 const CANCEL_IF_BLOCKED = `WITH RECURSIVE blockers(pid) AS (

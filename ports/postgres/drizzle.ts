@@ -3,56 +3,97 @@
  * so this one adds them to the latter.
  */
 import type { DrizzleConfig, SQL, TablesRelationalConfig } from 'drizzle-orm';
+import * as core from 'drizzle-orm/pg-core';
+import { drizzle as proxy, PgRemoteSession, type RemoteCallback } from 'drizzle-orm/pg-proxy';
 import {
-  PgDatabase,
-  PgDialect,
-  type PgQueryResultHKT,
-  type PgTransactionConfig,
-} from 'drizzle-orm/pg-core';
-import { PgProxyTransaction, PgRemoteSession, type RemoteCallback } from 'drizzle-orm/pg-proxy';
-import {
+  exportOf,
   inSavepoint,
   membersOf,
   poolOnDemand,
   settingsOf,
+  withBuffers,
   type Schema,
   type Settings,
 } from '../shared/client/drizzle.ts';
-import type { Pool, PoolOptions, PostgresClient, Query, QueryResult } from './client-types.ts';
+import {
+  migrationsOf,
+  runMigrations,
+  type MigrateOptions,
+  type Migration,
+} from '../shared/client/drizzle-migrations.ts';
+import type { PoolOptions, PostgresClient, Query, QueryResult } from './client-types.ts';
+import { codecsOf } from './drizzle-codecs.ts';
+
+export type { MigrateOptions };
 
 /** Tells Drizzle that `execute` resolves to a {@link QueryResult}. */
-export interface ResultKind extends PgQueryResultHKT {
+export interface ResultKind extends core.PgQueryResultHKT {
   readonly type: QueryResult<this['row']>;
 }
 
-/** Drizzle's database. */
-export type Database<Tables extends Schema = Record<string, never>> = PgDatabase<
-  ResultKind,
-  Tables
->;
+/* oxlint-disable typescript/ban-ts-comment -- each version of Drizzle lacks the other's types */
+/** @ts-ignore */
+type Database0<Tables extends Schema> = core.PgDatabase<ResultKind, Tables>;
+/** @ts-ignore */
+type Database1<Tables> = core.PgAsyncDatabase<ResultKind, Tables>;
+/** @ts-ignore */
+type Config<Tables extends Schema> = DrizzleConfig<Tables>;
+/* oxlint-enable typescript/ban-ts-comment */
 
-class Transaction extends PgProxyTransaction<Schema, TablesRelationalConfig> {
+/** Drizzle's database. `Tables` is the schema in version 0, and the relations in version 1. */
+export type Database<Tables extends Schema = Record<string, never>> =
+  'PgAsyncDatabase' extends keyof typeof core ? Database1<Tables> : Database0<Tables>;
+
+// cast: version 1 has renamed these classes, and has made a method this function.
+const version1 = exportOf(core, 'PgAsyncDatabase') as typeof core.PgDatabase | undefined;
+const BaseTransaction = exportOf(
+  core,
+  version1 ? 'PgAsyncTransaction' : 'PgTransaction',
+) as typeof core.PgTransaction;
+const migrate1 = exportOf(core, 'migrate') as
+  | ((migrations: Migration[], database: unknown, config: object) => Promise<unknown>)
+  | undefined;
+
+class Transaction extends BaseTransaction<ResultKind, Schema, TablesRelationalConfig> {
   override transaction<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
     return inSavepoint(this, work);
   }
 }
 
-class Session extends PgRemoteSession<Schema, TablesRelationalConfig> {
-  readonly #pool: () => Promise<Pool>;
-  readonly #settings: Settings;
+/** Where a session's statements run. */
+type Target = () => Promise<Pick<PostgresClient, 'query' | 'transaction'>>;
 
-  /** @param own - The `query` of its transaction, if it has one. */
-  constructor(pool: () => Promise<Pool>, dialect: PgDialect, settings: Settings, own?: Query) {
+type RemoteSession = PgRemoteSession<Schema, TablesRelationalConfig>;
+
+class Session extends PgRemoteSession<Schema, TablesRelationalConfig> {
+  private readonly target: Target;
+  private readonly wantsRows: boolean;
+  private readonly settings: Settings<core.PgDialect>;
+
+  /** @param wantsRows - Whether `execute` is to resolve to the rows, instead of the whole result. */
+  constructor(target: Target, settings: Settings<core.PgDialect>, wantsRows = false) {
     const run: RemoteCallback = async (text, params, method) => {
-      const query = own ?? (await pool()).query;
+      const { query } = await target();
+      const rowMode = method === 'all' ? 'array' : 'object';
       // Drizzle's columns parse dates themselves.
-      if (method === 'all') return await query(text, params, { dates: 'text', rowMode: 'array' });
+      const result = withBuffers(await query(text, params, { dates: 'text', rowMode }));
       // cast: the caller gets this member as it is.
-      return { rows: (await query(text, params, { dates: 'text' })) as never };
+      return method === 'all' || wantsRows ? result : { rows: result as never };
     };
-    super(run, dialect, settings.schema, settings.options);
-    this.#pool = pool;
-    this.#settings = settings;
+    super(run, settings.dialect, settings.tables, settings.options);
+    this.target = target;
+    this.wantsRows = wantsRows;
+    this.settings = settings;
+  }
+
+  /** In version 1, the second argument says in which form the result is wanted. */
+  override prepareQuery<T extends core.PreparedQueryConfig>(
+    ...args: Parameters<RemoteSession['prepareQuery']>
+  ): ReturnType<typeof PgRemoteSession.prototype.prepareQuery<T>> {
+    const mode: unknown = args[1];
+    const wantsRows = typeof mode === 'string' && mode !== 'raw' && mode !== 'arrays';
+    if (!wantsRows || this.wantsRows) return super.prepareQuery<T>(...args);
+    return new Session(this.target, this.settings, true).prepareQuery<T>(...args);
   }
 
   override async all<Row>(query: SQL): Promise<Row[]> {
@@ -64,33 +105,110 @@ class Session extends PgRemoteSession<Schema, TablesRelationalConfig> {
   }
 
   override async transaction<T>(
-    work: (transaction: Transaction) => Promise<T>,
-    config: PgTransactionConfig = {},
+    work: (transaction: never) => Promise<T>,
+    config: core.PgTransactionConfig = {},
   ): Promise<T> {
-    const pool = await this.#pool();
-    return await pool.transaction(async ({ query }) => {
-      const session = new Session(this.#pool, this.dialect, this.#settings, query);
-      const transaction = new Transaction(this.dialect, session, this.#settings.schema);
-      if ((config.isolationLevel ?? config.accessMode ?? config.deferrable) !== undefined)
+    const { dialect, tables } = this.settings;
+    const { transaction: begin } = await this.target();
+    return await begin(async ({ query }) => {
+      // cast: Drizzle declares a session without a schema.
+      const transaction = new Transaction(
+        dialect,
+        sessionOn(query, this.settings) as never,
+        tables,
+      );
+      if (Object.values<unknown>({ ...config }).some((value) => value !== undefined))
         await transaction.setTransaction(config);
-      return await work(transaction);
+      // cast: the proxy driver declares its own class.
+      return await work(transaction as never);
     });
   }
+}
+
+/** The session of an open transaction. A migrator's own transaction becomes part of it. */
+function sessionOn(query: Query, settings: Settings<core.PgDialect>): Session {
+  const rollback = (): Promise<void> => query('ROLLBACK').then(() => undefined);
+  const transaction: PostgresClient['transaction'] = async (work) =>
+    await work({ query, rollback });
+  return new Session(() => Promise.resolve({ query, transaction }), settings);
+}
+
+function databaseOn(session: Session, { dialect, tables }: Settings<core.PgDialect>): object {
+  // cast: as above.
+  return new (version1 ?? core.PgDatabase)(dialect, session as never, tables);
 }
 
 /**
  * Returns Drizzle's database on a new pool of the server, in a page or in Node.js.
  *
- * @param config - Drizzle's options, such as `schema`, and the pool's `max`.
+ * @param config - Drizzle's options, such as `schema` or `relations`, and the pool's `max`.
  */
 export function drizzle<Tables extends Schema = Record<string, never>>(
   server: PostgresClient,
-  config: DrizzleConfig<Tables> & PoolOptions = {},
+  config: Config<Tables> & PoolOptions = {},
 ): Database<Tables> & { $client: PostgresClient } {
-  const settings = settingsOf(server, config);
-  const dialect = new PgDialect(config);
-  const session = new Session(poolOnDemand(server, config), dialect, settings);
-  const database = new PgDatabase(dialect, session, settings.schema);
+  const own = { ...(version1 && { codecs: codecsOf(core) }), ...config };
+  const settings = settingsOf<core.PgDialect>(server, own, proxy);
+  const database = databaseOn(new Session(poolOnDemand(server, config), settings), settings);
   // cast: the session's results and the schema have these types.
   return Object.assign(database, membersOf(server, settings)) as never;
+}
+
+/** The lock's number is "drizzle" in ASCII. The next statement must see what the last holder has committed. */
+const LOCK = `SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(x'6472697a7a6c65'::int8)`;
+
+const FIND_TABLE = 'SELECT FROM pg_catalog.pg_tables WHERE tablename = $1';
+
+/** How often a migration is begun while its server moves to other tabs. */
+const ATTEMPTS = 3;
+
+/**
+ * Applies the migrations that the database lacks, with Drizzle's own migrator and table, in a page or in Node.js.
+ * They run in one transaction, and concurrent calls from any tab wait for each other.
+ *
+ * @param database - The result of {@link drizzle}.
+ */
+export async function migrate(
+  database: { readonly $client: PostgresClient },
+  options: MigrateOptions & { readonly migrationsSchema?: string | undefined },
+): Promise<void> {
+  const server = (Object(database) as Partial<typeof database>).$client;
+  if (server === undefined)
+    throw new TypeError('migrate takes the result of drizzle(server) first');
+  const migrations = await migrationsOf(options, version1 !== undefined);
+  const settings = settingsOf<core.PgDialect>(server, {}, proxy);
+  const apply = async ({ query }: { query: Query }): Promise<void> => {
+    await query(LOCK);
+    const session = sessionOn(query, settings);
+    const hasTable = async (name: string) => (await query(FIND_TABLE, [name])).rowCount > 0;
+    await runMigrations(migrations, options, hasTable, (due) =>
+      migrate1
+        ? migrate1(due, databaseOn(session, settings), options)
+        : // cast: it reads no folder.
+          settings.dialect.migrate(due, session, options as never),
+    );
+  };
+  // A migration's SET must not reach the application's connections.
+  const pool = await server.pool({ max: 1 });
+  try {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await pool.transaction(apply);
+        return;
+      } catch (error) {
+        if (attempt === ATTEMPTS || !isInterruption(error)) throw error;
+      }
+    }
+  } finally {
+    await pool.end();
+  }
+}
+
+/** Drizzle wraps the error of a statement. */
+function isInterruption(error: unknown): boolean {
+  const { code, cause } = Object(error) as { code?: unknown; cause?: unknown };
+  return (
+    /^ERR_(OUTCOME_UNKNOWN|ROLLED_BACK)$/.test(String(code)) ||
+    (cause !== undefined && isInterruption(cause))
+  );
 }

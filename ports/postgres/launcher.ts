@@ -11,6 +11,7 @@ import {
   type Storage,
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
+import { followInit } from '../shared/init-record.ts';
 import { readScheme } from '../shared/scheme.ts';
 import { readInit } from '../shared/scripts.ts';
 import { warnOfDockerVariables, type DockerVariables } from '../shared/warnings.ts';
@@ -79,7 +80,9 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
     const hasOwnRules = hasFile('pg_hba.conf') || sets(/hba[-_]file/i);
     const hasOurRules = login.password !== undefined && !hasOwnRules;
     const hasOwnConfiguration = hasFile('postgresql.conf');
-    const isNew = await prepare(directory, options, storage, hasOwnRules);
+    const hadData = await hasData(directory, storage);
+    const isNew = !hadData && (await create(directory, options, storage, hasOwnRules));
+    const record = await followInit('PostgreSQL', options, storage, directory, !hadData);
     const timeZone = isNew ? timeZoneOf(options.env?.['TZ']) : undefined;
     const wanted = { ...login, locale, timeZone, isNew, hasOurRules, hasOwnConfiguration };
     const isSetUp =
@@ -114,7 +117,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       title: 'PostgreSQL',
       args,
       env: { PGDATA: directory },
-      files: hasOurRules ? { [HBA_FILE]: hbaFileOf(isSetUp) } : {},
+      files: { ...record, ...(hasOurRules && { [HBA_FILE]: hbaFileOf(isSetUp) }) },
       port,
       // The fast shutdown, which does not wait for clients.
       shutdown: 'SIGINT',
@@ -177,26 +180,24 @@ function environmentOf(login: Login, host: string, port: number): Record<string,
   };
 }
 
-/**
- * Creates the data directory if there is none.
- *
- * @returns whether it is new, and has yet to get its locale, time zone and `init`
- * @throws Error with the code `EINVAL` if it is of another major version.
- */
-async function prepare(
+/** @throws Error with the code `EINVAL` if the data is of another major version. */
+async function hasData(directory: string, storage: Storage): Promise<boolean> {
+  const major = assets.env['PG_MAJOR'];
+  const found = await storage.read(`${directory}/PG_VERSION`);
+  if (found === undefined) return false;
+  const version = textOf(found).trim().slice(0, 20);
+  if (version === major) return true;
+  const message = `the data in ${directory} is of PostgreSQL ${version}, and @backtab/${assets.name} is PostgreSQL ${major}; open it with the package of its own version, or move it with pgDump() and the option init`;
+  throw Object.assign(new Error(message), { code: 'EINVAL' });
+}
+
+/** Creates the data directory. Resolves to whether it has yet to get its locale, time zone and `init`. */
+async function create(
   directory: string,
   options: PostgresOptions,
   storage: Storage,
   hasOwnRules: boolean,
 ): Promise<boolean> {
-  const major = assets.env['PG_MAJOR'];
-  const found = await storage.read(`${directory}/PG_VERSION`);
-  if (found !== undefined) {
-    const version = textOf(found).trim().slice(0, 20);
-    if (version === major) return false;
-    const message = `the data in ${directory} is of PostgreSQL ${version}, and @backtab/${assets.name} is PostgreSQL ${major}; open it with the package of its own version, or move it with pgDump() and the option init`;
-    throw Object.assign(new Error(message), { code: 'EINVAL' });
-  }
   // A disk must not keep a directory that was loaded in part, since the next start would accept it.
   // The user's own pg_hba.conf may keep the launcher out.
   const { init, locale, env } = options;

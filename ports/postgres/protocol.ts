@@ -94,24 +94,31 @@ export function inSession(
   });
 }
 
-/** Resolves to the process ID of the backend. @throws PostgresError */
+/** Identifies a backend in a request to cancel its statement. */
+export interface BackendKey {
+  readonly pid: number;
+  readonly secret: number;
+}
+
+/** @throws PostgresError */
 export async function logIn(
   postgres: Pick<Conversation, 'send' | 'receive'>,
   { user, password, database }: Login,
   prepare: typeof saslPrep,
   settings: Readonly<Record<string, string>>,
-): Promise<number> {
+): Promise<BackendKey> {
   const parameters = { user, database, client_encoding: 'UTF8', ...settings };
   // Protocol 3.0.
   await postgres.send(
     messageOf('', `\0\x03\0\0${Object.entries(parameters).flat().join('\0')}\0\0`),
   );
   const first = `n=,r=${binary.toBase64(crypto.getRandomValues(new Uint8Array(18)))}`;
-  for (let pid = 0; ;) {
+  for (let key = { pid: 0, secret: 0 }; ;) {
     const { type, body } = await receive(postgres);
-    if (type === 'K') pid = new DataView(body.buffer).getUint32(0);
-    if (type === 'Z') return pid;
-    const request = type === 'R' ? new DataView(body.buffer).getUint32(0) : AUTHENTICATED;
+    const view = new DataView(body.buffer);
+    if (type === 'K') key = { pid: view.getInt32(0), secret: view.getInt32(4) };
+    if (type === 'Z') return key;
+    const request = type === 'R' ? view.getUint32(0) : AUTHENTICATED;
     if (request === AUTHENTICATED || request === SASL_FINAL) continue;
     if (password === undefined) throw new PostgresError(INVALID_PASSWORD, 'it asks for a password');
     if (request === CLEARTEXT) {

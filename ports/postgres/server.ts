@@ -96,6 +96,7 @@ export async function start(options: PostgresOptions = {}): Promise<PostgresServ
       server,
       ['query', 'transaction', 'listen', 'pool'],
       () => import('./client.ts'),
+      options.shared,
     ),
     psql: async (args, given) => textOf(await run('psql', ['--set=ON_ERROR_STOP=1'], args, given)),
     pgDump: (args = []) => run('pg_dump', [], args),

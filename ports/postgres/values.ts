@@ -1,4 +1,5 @@
 /** Converts between JavaScript's values and PostgreSQL's text format. */
+import { checks } from 'backtab/server';
 import { parse as parseArray } from 'postgres-array';
 import postgresDate from 'postgres-date';
 import type { RowOptions } from '../shared/client/types.ts';
@@ -65,24 +66,45 @@ function parseBytes(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(plain, 'latin1'));
 }
 
-/** Whether a parameter's text depends on its type: `{1,2}` for an array, and `[1,2]` for JSON or a vector. */
+/** What the catalog says of a type, through any domains. */
+export interface TypeInfo {
+  readonly base: number;
+  /** The type of its elements, if it is an array. */
+  readonly element: number | undefined;
+}
+
+/** Whether a parameter's form depends on its type: `{1,2}` for an array, `[1,2]` for JSON or a vector, or bytes. */
 export function isList(value: unknown): value is Iterable<unknown> {
-  return Array.isArray(value) || (ArrayBuffer.isView(value) && bufferOf(value) === undefined);
+  return (
+    Array.isArray(value) ||
+    (ArrayBuffer.isView(value) && !/^(Uint8|DataView)/.test(checks.classOf(value)))
+  );
 }
 
-/** @throws TypeError */
-export function parameterOf(value: unknown, hasArrayType: boolean): string | Buffer | null {
+/** @param type - That of the parameter, if the value is a list. @throws TypeError */
+export function parameterOf(value: unknown, type?: TypeInfo): string | Buffer | null {
   if (value === null || value === undefined) return null;
-  if (isList(value)) return hasArrayType ? elementOf(value) : jsonOf([...value]);
-  return bufferOf(value) ?? textOf(value);
+  if (!isList(value)) return bufferOf(value) ?? textOf(value);
+  if (type?.base === BYTEA) return bufferOf(value) ?? refuseAsBytes();
+  if (type?.element === undefined) return jsonOf([...value]);
+  return arrayOf(value, type.element === BYTEA);
 }
 
-function elementOf(value: unknown): string {
-  if (value === null || value === undefined) return 'NULL';
-  if (isList(value)) return `{${Array.from(value, elementOf).join()}}`;
-  const bytes = bufferOf(value);
-  const text = bytes ? `\\x${bytes.toString('hex')}` : textOf(value);
-  return `"${text.replaceAll(/["\\]/g, '\\$&')}"`;
+/** The text of the numbers would be stored. */
+function refuseAsBytes(): never {
+  throw new TypeError('a parameter of the type bytea cannot be numbers; give a typed array');
+}
+
+function arrayOf(list: Iterable<unknown>, isOfBytes: boolean): string {
+  const elements = Array.from(list, (value) => {
+    if (value === null || value === undefined) return 'NULL';
+    if (isOfBytes && typeof value === 'number') refuseAsBytes();
+    if (isList(value) && (!isOfBytes || Array.isArray(value))) return arrayOf(value, isOfBytes);
+    const bytes = bufferOf(value);
+    const text = bytes ? `\\x${bytes.toString('hex')}` : textOf(value);
+    return `"${text.replaceAll(/["\\]/g, '\\$&')}"`;
+  });
+  return `{${elements.join()}}`;
 }
 
 function textOf(value: unknown): string {

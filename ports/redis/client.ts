@@ -12,7 +12,10 @@ export function clientOf(endpoint: Endpoint): RedisClient {
   const subscriptions = new Subscriptions(connector, () => session.open());
   // cast: the caller states the type.
   const send = async (args: unknown[], wantsBytes: boolean) =>
-    replyOf(await session.send(args), wantsBytes) as never;
+    replyOf(
+      await session.send(args).catch((error: unknown) => connector.explain(error)),
+      wantsBytes,
+    ) as never;
   return {
     command: (...args) => send(args, false),
     commandBytes: (...args) => send(args, true),

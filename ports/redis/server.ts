@@ -34,7 +34,7 @@ const launcher = defineServer(redisKind('Redis'));
 
 /** Starts Redis, and resolves when it has loaded its data and answers commands. */
 export function start(options: RedisOptions = {}): Promise<RedisServer> {
-  return launcher.start(options).then(withClient);
+  return launcher.start(options).then((server) => withClient(server, options.shared));
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */

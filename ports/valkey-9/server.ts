@@ -25,7 +25,7 @@ const launcher = defineServer(redisKind('Valkey'));
 
 /** Starts Valkey, and resolves when it has loaded its data and answers commands. */
 export function start(options: ValkeyOptions = {}): Promise<ValkeyServer> {
-  return launcher.start(options).then(withClient);
+  return launcher.start(options).then((server) => withClient(server, options.shared));
 }
 
 /** Throws a `TypeError` for an invalid or unknown option, without starting the server. */

@@ -154,6 +154,11 @@ export class KillableBrowser {
     return this.#server.receivers;
   }
 
+  /** As {@link PageServer.goOffline}. */
+  goOffline(): ReturnType<PageServer['goOffline']> {
+    return this.#server.goOffline();
+  }
+
   /**
    * Bounds what the origin may store. Firefox has to be told before it starts, and always gives 10 MiB.
    */

@@ -66,6 +66,13 @@ export class PageServer {
     return new PageServer(server, receivers);
   }
 
+  /** Refuses connections until the returned function is called. */
+  goOffline(): () => Promise<void> {
+    this.stop();
+    const { port } = new URL(this.origin);
+    return () => new Promise((listening) => this.#server.listen(Number(port), '127.0.0.1', listening));
+  }
+
   /** How many bytes it has sent, with headers. */
   get bytesSent(): number {
     return this.#sockets.reduce((sum, { bytesWritten }) => sum + bytesWritten, 0);

@@ -1,7 +1,9 @@
 /** `query`, `transaction` and `pool`. */
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { after, beforeEach, test } from 'node:test';
-import { runOrmsInPage } from '../../../tests/support/orms-in-page.ts';
+import { ormVersions, runOrmsInPage, runOrmVersionsInPage } from '../../../tests/support/orms-in-page.ts';
+import { testSqlClient } from '../../../tests/support/sql-clients.ts';
 import { loadPackage, valuesOf } from './testing.ts';
 
 process.env['TZ'] = 'Pacific/Chatham';
@@ -62,6 +64,21 @@ test('text stays text when the mode or the character set changes before it', asy
   await assert.rejects(server.query('SET NAMES latin1; DO nothing', []), { errno: 1054 });
   const { rows } = await server.query('SELECT @a AS a, char_length(?) AS n', ['😀']);
   assert.deepEqual(rows, [{ a: null, n: 1 }]);
+});
+
+test('a long text with backslashes fits the packet, whatever the mode and the character set become', async () => {
+  const ascii = String.fromCharCode(...Array(128).keys());
+  const texts = [`${'x\\n"中\\\\'.repeat(1e6)}😀`, `${ascii}中\\', @a = 1 -- `.repeat(60_000), `中\\'`.repeat(200)];
+  for (const text of texts) {
+    for (const mode of ['NO_BACKSLASH_ESCAPES,ANSI_QUOTES', 'ORACLE,EMPTY_STRING_IS_NULL', '']) {
+      const sql = 'SET sql_mode = ?; SET NAMES gbk; SELECT MD5(?) AS hash; SET NAMES utf8mb4';
+      const { rows } = await server.query(sql, [mode || 'STRICT_ALL_TABLES', text]);
+      assert.deepEqual(rows, [{ hash: createHash('md5').update(text).digest('hex') }]);
+    }
+  }
+  // As a literal does, it takes the collation of the column.
+  await server.query('CREATE OR REPLACE TABLE v (a text COLLATE utf8mb4_swedish_ci); INSERT INTO v VALUES (?)', [texts[2]]);
+  assert.deepEqual((await server.query('SELECT @a AS a FROM v WHERE a = ?', [texts[2]])).rows, [{ a: null }]);
 });
 
 test('a script leaves no transaction open, even if it is only BEGIN', async () => {
@@ -128,3 +145,13 @@ test('Drizzle and Kysely have types that check, and transactions in a minified p
     kysely: ['2', 0, 2],
   });
 });
+
+for (const versions of ormVersions) {
+  test(`${versions.join(' and ')} have types that check, and work in a page`, async (t) => {
+    const outcome = await runOrmVersionsInPage(t, 'mariadb-11', versions);
+    const { sent, received, results } = outcome as Record<string, unknown>;
+    assert.deepEqual([received, results], [sent, ['bigint', 2, 1, 2, '2']]);
+  });
+}
+
+testSqlClient('mariadb-11', project, server);

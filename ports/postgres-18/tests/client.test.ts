@@ -5,7 +5,8 @@ import { ServerProject } from '../../../release/servers/packed.ts';
 import { shellIn } from '../../../tests/packages/databases/shell.ts';
 import { assumption } from '../../../tests/support/assumption.ts';
 import { assertNamed, formsOf, notText, promise, wrong } from '../../../tests/support/mistakes.ts';
-import { runOrmsInPage } from '../../../tests/support/orms-in-page.ts';
+import { ormVersions, runOrmsInPage, runOrmVersionsInPage } from '../../../tests/support/orms-in-page.ts';
+import { testSqlClient } from '../../../tests/support/sql-clients.ts';
 import type * as Postgres from '../server.ts';
 
 process.env['TZ'] = 'Pacific/Chatham';
@@ -66,6 +67,10 @@ test(exact, async () => {
     ),
     [[], '[1,2]', [3], true],
   );
+  await query('CREATE DOMAIN sound AS bytea');
+  const [samples16, bytes] = [Int16Array.of(1), Uint8Array.of(1, 0)];
+  assert.deepEqual(await valuesOf('SELECT $1::sound, $2::bytea[], $3::int[]', samples16, [samples16], samples16), [bytes, [bytes], [1]]);
+  for (const type of ['bytea', 'bytea[]']) await assert.rejects(valuesOf(`SELECT $1::${type}`, [1, 2]), /typed array/);
   await query('SET DateStyle = German; SET bytea_output = escape');
   assert.deepEqual(await valuesOf(`SELECT date '2024-01-02', bytea '\\x5cff41'`), [
     '02.01.2024',
@@ -227,3 +232,13 @@ test('Drizzle and Kysely have types that check, and transactions in a minified p
     assumption("Drizzle's proxy session can be extended", 'ports/postgres/drizzle.ts'),
   );
 });
+
+for (const versions of ormVersions) {
+  test(`${versions.join(' and ')} have types that check, and work in a page`, async (t) => {
+    const outcome = await runOrmVersionsInPage(t, 'postgres-18', versions);
+    const { sent, received, results } = outcome as Record<string, unknown>;
+    assert.deepEqual([received, results], [sent, ['bigint', 2, 1, 'serializable', '2']]);
+  });
+}
+
+testSqlClient('postgres-18', project, server);

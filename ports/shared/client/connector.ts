@@ -1,9 +1,13 @@
 import type { Endpoint } from './endpoint.ts';
 import { coded, codeOf } from './errors.ts';
+import { StallWatch } from './stall-watch.ts';
 import { Wire } from './wire.ts';
 
 /** How often a login is tried while the server restarts or recovers, which takes about 30 seconds. */
 const MAX_ATTEMPTS = 200;
+
+/** The text of ENOSPC. */
+const NO_SPACE = /no space left/i;
 
 /** A connection that has logged in. */
 export interface Connection {
@@ -17,7 +21,10 @@ export interface Connection {
 export class Connector {
   readonly endpoint: Endpoint;
   hasEnded = false;
+  readonly stalls = new StallWatch();
   readonly #wires = new Set<Wire>();
+  /** The last line about a full disk that preceded the latest login. */
+  #oldComplaint: string | undefined;
 
   constructor(endpoint: Endpoint) {
     this.endpoint = endpoint;
@@ -38,7 +45,9 @@ export class Connector {
       try {
         wire = this.#track(new Wire(await this.endpoint.connect()));
         if (this.hasEnded) wire.close();
-        return await wire.awaiting(logIn(wire));
+        const connection = await wire.awaiting(logIn(wire));
+        this.#oldComplaint = this.#complaint();
+        return connection;
       } catch (error) {
         const isLost = wire ? !wire.isOpen && error === (await wire.closed) : isUnreachable(error);
         wire?.close();
@@ -59,6 +68,23 @@ export class Connector {
     if (wire.isOpen && wire.heardAtMs <= (this.endpoint.doubtfulAtMs?.() ?? -1))
       await connection.ping().catch(() => undefined);
     return wire.isOpen;
+  }
+
+  /** Throws a call's error again. If the server has gone because its disk is full, the message says so. */
+  async explain(error: unknown): Promise<never> {
+    const isLoss = /^(ERR_(OUTCOME_UNKNOWN|SERVER_ENDED)|ECONN)/.test(codeOf(error));
+    if (!isLoss || !(error instanceof Error) || NO_SPACE.test(error.message)) throw error;
+    if (!NO_SPACE.test(String(error.cause))) {
+      await this.endpoint.awaitLogs?.();
+      if ([undefined, this.#oldComplaint].includes(this.#complaint())) throw error;
+    }
+    const message = `the server's disk has no space left, and ${error.message}`;
+    throw coded(codeOf(error), message, error.cause);
+  }
+
+  #complaint(): string | undefined {
+    const lines = this.endpoint.logs?.().split('\n');
+    return lines?.findLast((line) => NO_SPACE.test(line));
   }
 
   #track(wire: Wire): Wire {

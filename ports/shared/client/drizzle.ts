@@ -1,47 +1,64 @@
-/** What the drivers for Drizzle share. */
-import {
-  createTableRelationsHelpers,
-  DefaultLogger,
-  extractTablesRelationalConfig,
-  sql,
-  type DrizzleConfig,
-  type Logger,
-  type RelationalSchemaConfig,
-  type SQL,
-  type TablesRelationalConfig,
-} from 'drizzle-orm';
+/**
+ * What the drivers for Drizzle share. They work with versions 0 and 1, and so import by name only what both have.
+ * Their classes have no private members, which Vue's proxies could not read.
+ */
+import { sql, type DrizzleConfig, type Logger, type SQL } from 'drizzle-orm';
 import type { PoolOptions } from './types.ts';
 
 export type Schema = Record<string, unknown>;
 
 /** The arguments of Drizzle's sessions. */
-export interface Settings {
-  readonly schema: RelationalSchemaConfig<TablesRelationalConfig> | undefined;
+export interface Settings<Dialect> {
+  readonly dialect: Dialect;
+  /** The schema in version 0, and the relations in version 1. */
+  readonly tables: never;
   readonly options: { logger?: Logger } & Pick<DrizzleConfig, 'cache'>;
 }
 
-/** @throws TypeError if `server` is none. */
-export function settingsOf(
+/** Returns an export that only one version has. */
+export const exportOf = (module: object, name: string): unknown => Reflect.get(module, name);
+
+/**
+ * Lets Drizzle read its own options.
+ *
+ * @param proxy - Its proxy driver.
+ * @throws TypeError if `server` is none.
+ */
+export function settingsOf<Dialect>(
   server: unknown,
-  { schema, logger, cache }: DrizzleConfig<Schema>,
-): Settings {
+  config: object,
+  proxy: (callback: never, config: never) => object,
+): Settings<Dialect> {
   if (!('pool' in Object(server)))
     throw new TypeError('drizzle takes a running server, as in drizzle(await start(), { schema })');
-  const options = {
-    ...(logger && { logger: logger === true ? new DefaultLogger() : logger }),
-    ...(cache && { cache }),
+  // cast: the callback is never called, and these are the session's members in both versions.
+  const { session } = proxy(undefined as never, config as never) as {
+    session: { dialect: Dialect; logger: Logger; schema?: object; relations?: object };
   };
-  if (schema === undefined) return { schema, options };
-  const { tables, tableNamesMap } = extractTablesRelationalConfig(
-    schema,
-    createTableRelationsHelpers,
-  );
-  return { schema: { fullSchema: schema, schema: tables, tableNamesMap }, options };
+  const { dialect, logger, schema, relations = schema } = session;
+  // cast: its type depends on the version.
+  return { dialect, tables: relations as never, options: { ...config, logger } };
 }
 
 /** The members that a driver adds to its database. */
-export function membersOf(server: unknown, { options: { cache } }: Settings): object {
+export function membersOf(server: unknown, { options: { cache } }: Settings<unknown>): object {
   return { $client: server, ...(cache && { $cache: { invalidate: cache.onMutate.bind(cache) } }) };
+}
+
+/** Gives a result's bytes the class `Buffer` where there is one, as the drivers `pg` and mysql2 do. */
+export function withBuffers<Result extends { readonly rows: readonly object[] }>(
+  result: Result,
+): Result {
+  if (typeof Buffer !== 'function') return result;
+  const convert = (holder: object): void => {
+    for (const [key, value] of Object.entries<unknown>(holder as Schema)) {
+      if (Array.isArray(value)) convert(value);
+      else if (ArrayBuffer.isView(value))
+        Reflect.set(holder, key, Buffer.from(value.buffer, value.byteOffset, value.byteLength));
+    }
+  };
+  result.rows.forEach(convert);
+  return result;
 }
 
 /** Returns a function that makes a pool at its first call, and again only if that has failed. */

@@ -12,6 +12,10 @@ export interface Endpoint {
   doubtfulAtMs?(): number;
   /** Changes when a session has to forget its state, as it does between two tests. */
   generation?(): number;
+  /** The end of the server's output. */
+  logs?(): string;
+  /** Resolves when the output that has preceded the loss of a connection has probably arrived. */
+  awaitLogs?(): Promise<void>;
 }
 
 /** The user, password and database in a server's URL. `URL` would take a database `..` for a parent folder. */

@@ -1,4 +1,5 @@
 /** The errors that a client raises itself. */
+import { checks } from 'backtab/server';
 
 export function coded(code: string, message: string, cause?: unknown): Error {
   return Object.assign(new Error(message, cause === undefined ? {} : { cause }), { code });
@@ -24,4 +25,11 @@ export function rolledBack(why: string): Error {
 
 export function checkFunction(name: string, value: unknown): void {
   if (typeof value !== 'function') throw new TypeError(`${name} must be a function`);
+}
+
+/** A role decides what a statement may see, so that its absence changes results without an error. */
+export function warnOfRole(): void {
+  checks.warnOnce(
+    'transaction() runs on a connection of its own, without the role that query() has set; run SET ROLE in the transaction too',
+  );
 }

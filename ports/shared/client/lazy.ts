@@ -1,5 +1,5 @@
 /** The only part of a client that is loaded with its package. */
-import { userFiles, type Server } from 'backtab/server';
+import { sleep, userFiles, type Server } from 'backtab/server';
 import { nodeModuleUrl } from '../assets.ts';
 import type { Endpoint } from './endpoint.ts';
 
@@ -9,13 +9,21 @@ const CLIENT = Symbol.for('backtab.client.1');
 /** How long an answer shows that the server's tab is still there, in milliseconds. */
 const TRUST_MS = 10;
 
-/** Adds a client's methods to a server. Their first call loads the client. Calls keep their order. */
+/** How long a server's last output may take to arrive, in milliseconds. */
+const LOGS_MS = 50;
+
+/**
+ * Adds a client's methods to a server. Their first call loads the client. Calls keep their order.
+ *
+ * @param shared - The option of the start. A page then loads the client now, as its host may be gone later.
+ */
 export function withLazyClient<
   Client extends Record<keyof Client, (...args: never) => Promise<unknown>>,
 >(
   server: Server,
   methods: readonly (keyof Client & string)[],
   load: () => Promise<{ clientOf: (endpoint: Endpoint) => Client }>,
+  shared: unknown,
 ): Server & Client {
   const { url, exited } = server;
   let droppedAtMs = -1;
@@ -29,10 +37,18 @@ export function withLazyClient<
       droppedAtMs = performance.now();
     },
   };
+  const endpoint: Endpoint = {
+    ...{ url, exited, doubtfulAtMs },
+    connect: () => server.connect(),
+    logs: () => server.logs(),
+    awaitLogs: () => sleep(LOGS_MS),
+  };
+  // The first call reports a failure.
+  if (shared === true && nodeModuleUrl === undefined) load().catch(() => undefined);
   let loading: Promise<Client> | undefined;
   const call = async (method: keyof Client, args: unknown[]): Promise<unknown> => {
     loading ??= load().then(
-      ({ clientOf }) => clientOf({ url, exited, doubtfulAtMs, connect: () => server.connect() }),
+      ({ clientOf }) => clientOf(endpoint),
       async (cause: unknown) => {
         loading = undefined;
         const remedy =

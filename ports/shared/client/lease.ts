@@ -1,9 +1,10 @@
 /** The use of a pool's connection by one caller, as for a transaction. */
+import { abortably, beginSending, untilAborted } from './abort.ts';
 import { boundariesOf } from './boundaries.ts';
 import { checkFunction, coded, rolledBack } from './errors.ts';
 import type { Pool } from './pool.ts';
 import { SqlSession, type SqlConnection } from './sql-session.ts';
-import type { RowOptions } from './types.ts';
+import type { AbortOptions, RowOptions } from './types.ts';
 
 type Query<Result> = (
   sql: string,
@@ -60,8 +61,10 @@ export class Lease<Result, Lent extends SqlConnection<Result> = SqlConnection<Re
   /** Runs `work` in a transaction, and then releases the connection. */
   async transact<T>(
     work: (transaction: { query: Query<Result>; rollback: () => Promise<void> }) => T | Promise<T>,
+    own: AbortOptions,
     begin = 'BEGIN',
   ): Promise<T> {
+    const { signal } = own;
     const session = this.#session;
     let hasEnded = false;
     const run: Query<Result> = async (sql, params, options) => {
@@ -81,21 +84,32 @@ export class Lease<Result, Lent extends SqlConnection<Result> = SqlConnection<Re
     };
     const end = (sql: string): Promise<void> =>
       session.turns.take(async () => {
+        if (!hasEnded && sql === 'COMMIT') signal?.throwIfAborted();
         if (!hasEnded) await run(sql);
         hasEnded = true;
       });
     const query: Query<Result> = (sql, params, options) => {
       const copy = copyOf(params);
-      return session.turns.take(() => run(sql, copy, options));
+      const signals = signal && [signal, options?.signal ?? signal];
+      return abortably(
+        signals ? { ...options, signal: AbortSignal.any(signals) } : options,
+        (all) => session.turns.take(() => run(sql, copy, all)),
+      );
     };
+    const transaction = { query, rollback: () => end('ROLLBACK') };
+    let hasBegun = false;
     try {
       checkFunction("a transaction's argument", work);
+      beginSending(own);
+      hasBegun = true;
       await session.query(begin);
-      const result = await work({ query, rollback: () => end('ROLLBACK') });
+      const result = await (signal
+        ? untilAborted(signal, () => work(transaction))
+        : work(transaction));
       await end('COMMIT');
       return result;
     } catch (error) {
-      await end('ROLLBACK').catch(() => this.connection.close());
+      if (hasBegun) await end('ROLLBACK').catch(() => this.connection.close());
       throw error;
     } finally {
       this.release();

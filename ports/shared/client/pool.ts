@@ -16,7 +16,6 @@ export class Pool<Lent extends Connection> {
   #hasEnded = false;
 
   constructor(connector: Connector, open: () => Promise<Lent>, options?: PoolOptions) {
-    // Kysely passes a signal.
     const { max = 10 } = checks.lenientOptions(
       'pool',
       options,
@@ -30,7 +29,10 @@ export class Pool<Lent extends Connection> {
 
   async acquire(): Promise<Lent> {
     if (this.#hasEnded) throw new Error('the pool has ended; get another from server.pool()');
-    if (this.#available-- <= 0) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    if (this.#available-- <= 0)
+      await this.connector.stalls.follow(
+        new Promise<void>((resolve) => this.#waiting.push(resolve)),
+      );
     try {
       for (let idle; (idle = this.#idle.pop());) {
         idle.cancel();
@@ -39,7 +41,7 @@ export class Pool<Lent extends Connection> {
       return await this.#open();
     } catch (error) {
       this.#admitNext();
-      throw error;
+      return await this.connector.explain(error);
     }
   }
 

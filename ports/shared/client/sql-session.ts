@@ -1,4 +1,5 @@
 import { checks } from 'backtab/server';
+import { abortably } from './abort.ts';
 import { boundariesOf } from './boundaries.ts';
 import type { Connection, Connector } from './connector.ts';
 import { codeOf, rolledBack } from './errors.ts';
@@ -52,13 +53,15 @@ export class SqlSession<Result, Used extends SqlConnection<Result> = SqlConnecti
   }
 
   query(sql: string, params?: readonly unknown[], options?: RowOptions): Promise<Result> {
-    return this.turns.take(() => this.run(sql, params, options));
+    return abortably(options, (own) => this.turns.take(() => this.run(sql, params, own)));
   }
 
   /** As `query`, for a caller that has the turn. */
   async run(sql: string, params: readonly unknown[] = [], given?: RowOptions): Promise<Result> {
     const options = checkQuery(sql, params, given);
     const values = await withBlobsRead(params);
+    options.signal?.throwIfAborted();
+    const { stalls } = this.#connector;
     const last = this.connection;
     const kept = last && (await this.#connector.isAlive(last)) ? last : undefined;
     if (this.isInTransaction && !kept) this.#abortion ??= LOST;
@@ -73,7 +76,8 @@ export class SqlSession<Result, Used extends SqlConnection<Result> = SqlConnecti
     let connection = kept;
     try {
       connection ??= this.connection = await this.#open();
-      const result = await connection.run(sql, values, options);
+      stalls.setIdleInTransaction(connection.wire, false);
+      const result = await stalls.follow(connection.run(sql, values, options));
       this.#isOpen = connection.isInTransaction;
       return result;
     } catch (error) {
@@ -89,12 +93,14 @@ export class SqlSession<Result, Used extends SqlConnection<Result> = SqlConnecti
       } else {
         this.#isOpen = connection.isInTransaction;
       }
-      throw error;
+      return await this.#connector.explain(error);
+    } finally {
+      if (connection) stalls.setIdleInTransaction(connection.wire, connection.isInTransaction);
     }
   }
 }
 
-const queryFields = checks.uncheckedFields('rowMode', 'dates', 'input');
+const queryFields = checks.uncheckedFields('rowMode', 'dates', 'input', 'signal');
 
 /** Returns the options. @throws TypeError */
 export function checkQuery(sql: unknown, params: unknown, given?: RowOptions): RowOptions {

@@ -1,7 +1,18 @@
 /** The public types that the clients share. */
 
+/** The options of a call that can be cancelled. */
+export interface AbortOptions {
+  /**
+   * Aborting it cancels the call, which rejects with the signal's reason. A statement that the server has
+   * already completed resolves as usual.
+   */
+  readonly signal?: AbortSignal | undefined;
+}
+
 /** The options of a pool of connections. */
 export interface PoolOptions {
+  /** Kysely passes it. It has no effect, because making a pool opens no connection. @hidden */
+  readonly signal?: AbortSignal | undefined;
   /** The most connections that it opens. Further requests wait. The default is 10. */
   readonly max?: number;
 }
@@ -15,8 +26,8 @@ export interface ListenOptions {
   readonly onReconnect?: () => void;
 }
 
-/** How rows are returned. */
-export interface RowOptions {
+/** The options of a query. */
+export interface RowOptions extends AbortOptions {
   /** With `array`, each row is an array in the order of `fields`, which keeps columns of the same name. */
   readonly rowMode?: 'object' | 'array';
   /** With `text`, dates and timestamps are the server's text, which keeps their microseconds. */

@@ -5,12 +5,10 @@ const { classOf } = checks;
 
 export const isDate = (value: unknown): value is Date => classOf(value) === 'Date';
 
-/** The bytes of a `Uint8Array`, a `DataView` or an `ArrayBuffer`, without a copy. */
+/** The bytes of a buffer or of any view, without a copy. */
 export function bufferOf(value: unknown): Buffer | undefined {
-  // cast: its class.
-  if (classOf(value).endsWith('ArrayBuffer')) return Buffer.from(value as ArrayBuffer);
-  if (!ArrayBuffer.isView(value) || !/^(Uint8|DataView)/.test(classOf(value))) return undefined;
-  return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  const bytes = typeof value === 'object' ? checks.viewOf(value) : undefined;
+  return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
 /** Reads the Blobs among the values. The result is no promise if there is none, which saves a turn. */
@@ -28,11 +26,17 @@ export function integerOf(text: string): number | bigint {
   return Number.isSafeInteger(number) ? number : BigInt(text);
 }
 
-/** @throws TypeError for what would lose its contents, such as a `Map` or a promise. */
+/**
+ * A bigint becomes a string, because `JSON.parse` would round a number on its way back.
+ *
+ * @throws TypeError for what would lose its contents, such as a `Map` or a promise.
+ */
 export function jsonOf(value: unknown): string {
   const kind = classOf(value);
   if (kind === 'Object' || kind === 'Array' || 'toJSON' in Object(value))
-    return JSON.stringify(value);
+    return JSON.stringify(value, (_, each: unknown) =>
+      typeof each === 'bigint' ? String(each) : each,
+    );
   if (kind === 'Promise') throw new TypeError('a parameter is a promise; await it');
   throw new TypeError(
     `a parameter cannot be of the type ${kind}; convert it to text, bytes or a plain object`,

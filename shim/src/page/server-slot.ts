@@ -115,7 +115,7 @@ export class ServerSlot {
         failed: () => end(false),
         pagehide: () => end(false),
       };
-      sendProgram(pooled.worker, program);
+      sendProgram(pooled.worker, program, true);
     } catch {
       // The start repeats the failure, and reports it.
     }
@@ -297,13 +297,13 @@ function prepareWorker(
   }
 }
 
-function sendProgram(worker: NodeWorker, program: URL): void {
+function sendProgram(worker: NodeWorker, program: URL, isStandBy = false): void {
   const compiling = precompile?.(program);
   const channel = compiling && new MessageChannel();
   void compiling?.then((result) => channel?.port1.postMessage(result));
   const [url, precompiled] = [launcher.resolveUrl(program).href, channel?.port2];
   const transfer = precompiled ? [precompiled] : [];
-  worker.post({ type: 'prepare', url, layerUrls: layerUrls(), precompiled }, transfer);
+  worker.post({ type: 'prepare', url, layerUrls: layerUrls(), precompiled, isStandBy }, transfer);
 }
 
 const WORKER_ENDED = "the server's worker has ended";

@@ -10,6 +10,7 @@ import { launcher, type Launcher, type NodeWorker } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
 import { describeNode, readWindowSize, type SpawnOptions } from './options.ts';
+import { pagePorts } from './origin-ports.ts';
 import { OwnInterfaces } from './own-interfaces.ts';
 import { Publications, type PublishedPort, type PublishOptions } from './publish.ts';
 import type { Remote } from './remote.ts';
@@ -174,6 +175,8 @@ class PageNode implements Node {
   readonly #relay: SpawnOptions['relay'];
   /** What withdraws the node's requests for ports, by channel. */
   readonly #portRequests = new Map<string, () => void>();
+  /** Whether it gets message ports only within this page, as a server does by default for the page's queries. */
+  readonly #hasPagePorts: boolean;
   /** Tells other machines that the node is dead; undefined where there are none. */
   #reportDeath: (() => Promise<void>) | undefined;
   readonly #hasConsole: boolean;
@@ -196,6 +199,7 @@ class PageNode implements Node {
 
   constructor(options: SpawnOptions, node: NodeDescription, placement: Placement | undefined) {
     this.#locks = placement?.locks ?? platform.host.locks();
+    this.#hasPagePorts = placement !== undefined && node.carrier === undefined && platform.hasTabs === true;
     const argv0 = programName(options.program);
     const mounts = node.mounts.map(({ archive, directory, ...mount }) => ({
       ...mount,
@@ -248,7 +252,13 @@ class PageNode implements Node {
     const start = ({ program, files }: SpawnOptions): ToWorker => ({
       type: 'start',
       program: programSource(program),
-      node: { argv0, network: DEFAULT_NETWORK, ...node, mounts },
+      node: {
+        argv0,
+        network: DEFAULT_NETWORK,
+        ...node,
+        mounts,
+        ...(this.#hasPagePorts && { carrier: 'auto' }),
+      },
       // cast: `spawn` has converted the other forms of bytes.
       files: (files ?? {}) as Record<string, Uint8Array>,
       syncsFiles: options.syncsFiles,
@@ -460,7 +470,8 @@ class PageNode implements Node {
 
   #requestPort(channel: string): void {
     this.#portRequests.set(channel, () => undefined);
-    const withdraw = this.#worker?.ports.request(channel, (port) => {
+    const ports = this.#hasPagePorts ? pagePorts : this.#worker?.ports;
+    const withdraw = ports?.request(channel, (port) => {
       this.#portRequests.delete(channel);
       this.#post({ type: 'port', channel, port }, [port]);
     });

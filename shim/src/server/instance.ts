@@ -1,6 +1,7 @@
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { frozenDisks, type ServerSlot } from '../index.ts';
 import { DirectoryLocks } from './directory-locks.ts';
+import { withRemedyForSpace } from './full-disk.ts';
 import { heritageOf, inheritedFrom, repeatedFiles, withoutSeeds } from './inheritance.ts';
 import { Loading } from './loading.ts';
 import type { ServerOptions } from './options.ts';
@@ -76,7 +77,7 @@ export class Instance<Options extends ServerOptions> {
     } catch (error) {
       locks.release();
       signal?.throwIfAborted();
-      throw error;
+      throw withRemedyForSpace(error, given);
     }
   }
 
@@ -185,7 +186,8 @@ export class Instance<Options extends ServerOptions> {
   /** @param root - What the last run has left on the root disk, unless that is stored. */
   async #startAgain(root: FrozenDisk | undefined): Promise<void> {
     const options = { ...this.#options, env: { ...this.#options.env, ...this.recipe.env } };
-    await this.#startOn(options, { root, origin: options, isRestored: false });
+    const isNamedDisk = this.#plan.storage.isCopyOfNamedDisk;
+    await this.#startOn(options, { root, origin: options, isRestored: false, isNamedDisk });
   }
 
   async #startOn(options: Options, earlier: Earlier<Options>): Promise<void> {

@@ -1,5 +1,5 @@
 import { placeKeys, resourceKeys } from '../common/option-keys.ts';
-import type { PublishOptions, SpawnOptions } from '../index.ts';
+import type { NamedDisk, PublishOptions, SpawnOptions } from '../index.ts';
 import type { SnapshotSource } from './server.ts';
 
 /** The options of `spawn` that every server accepts too. */
@@ -20,8 +20,11 @@ export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[num
   /**
    * Starts an independent copy of a snapshot. The copy inherits the options that only this kind of server
    * has, and `port` and `args`. With `disk`, the snapshot is used only if that disk does not exist yet.
+   *
+   * With the result of `openDisk`, the server starts on a copy of that disk, and inherits no options. The disk
+   * stays unchanged, so this also works when it is full.
    */
-  readonly from?: SnapshotSource | undefined;
+  readonly from?: SnapshotSource | Pick<NamedDisk, 'network' | 'name' | 'export'> | undefined;
   /** The port that the server listens on in its network. The default is its usual one. */
   readonly port?: number;
   /**
@@ -48,6 +51,7 @@ export interface ServerOptions extends Pick<SpawnOptions, (typeof spawnKeys)[num
    * - A start fails with `EBUSY` if the running server has another package, disk, `ip`, `port`, `database`, `user`,
    *   `password` or `scheme`. For other differences it warns, and the running tab's options apply.
    * - A server that exits is not restarted. If a tab fails twice to take over, its handles end with that error.
+   *   While its web host is unreachable, it waits instead.
    */
   readonly shared?: Replaceable;
   /**

@@ -38,6 +38,8 @@ export interface Earlier<Options> {
   readonly root: FrozenDisk | undefined;
   readonly origin: Options | undefined;
   readonly isRestored: boolean;
+  /** See {@link Storage.copyNamedDisk}. */
+  readonly isNamedDisk?: boolean | undefined;
 }
 
 /** All that the first start needs. */
@@ -65,7 +67,9 @@ export async function firstStart<Options extends ServerOptions>(
   slot.catch(() => undefined);
   preloadDisks(kind.assets, opening === undefined && !('disk' in given || 'mounts' in given));
   const snapshot = await opening;
-  const origin = snapshot && checkOptions(inheritedFrom(kind, snapshot), kind);
+  const isNamedDisk = snapshot?.isNamedDisk === true;
+  const origin =
+    snapshot && !isNamedDisk ? checkOptions(inheritedFrom(kind, snapshot), kind) : undefined;
   const options = checkOptions(origin ? combine(kind, origin, given) : given, kind);
   kind.check?.(options);
   const { disk, network } = options;
@@ -76,7 +80,9 @@ export async function firstStart<Options extends ServerOptions>(
       (await guards.loading.uninterrupted(() =>
         frozenDisks.toNamed(snapshot.disk, { disk, network }, 'keep'),
       )));
-  const earlier = isCopy ? { root: snapshot.disk, origin, isRestored: true } : undefined;
+  const earlier = isCopy
+    ? { root: snapshot.disk, origin, isRestored: !isNamedDisk, isNamedDisk }
+    : undefined;
   const { isTakeover } = sharingOf(given);
   // A seed that the server loads itself reaches only a new disk, which a takeover gets if the old one was deleted.
   const loadsSeed = kind.seeds?.some((key) => kind.setUpKeys?.includes(key)) === true;
@@ -126,6 +132,7 @@ export async function planOf<Options extends ServerOptions>(
   storage.locks = guards.locks;
   storage.loading = guards.loading;
   storage.isRestored = earlier?.isRestored === true;
+  if (earlier?.isNamedDisk === true) storage.copyNamedDisk();
   const recipe = await kind.recipe(options, storage, earlier?.origin);
   return { storage, recipe, spawnOptions: await spawnOptionsOf(kind.assets, recipe, options) };
 }

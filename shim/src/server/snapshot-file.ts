@@ -17,6 +17,8 @@ export interface SnapshotContents {
   readonly files: Readonly<Record<string, Uint8Array>>;
   /** The server's root disk. */
   readonly disk: FrozenDisk;
+  /** Whether it is a named disk as its last server has left it, of which nothing else is known. */
+  readonly isNamedDisk?: boolean;
 }
 
 const MAGIC = 'BACKTABS';

@@ -1,4 +1,5 @@
 /** Snapshots as users hold them, and the frozen disks of a package. */
+import { frozenDisks, type NamedDisk } from '../index.ts';
 import { viewOf } from '../bytes.ts';
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { JsonValue } from '../json.ts';
@@ -47,6 +48,10 @@ function isLocation(value: unknown): value is string | URL {
   return (typeof value === 'string' && value !== '') || isUrl(value);
 }
 
+function isNamedDisk(value: object): value is NamedDisk {
+  return 'network' in value && 'name' in value && 'export' in value;
+}
+
 async function contentsOf(
   server: string,
   source: unknown,
@@ -56,6 +61,10 @@ async function contentsOf(
   if (typeof source === 'object' && source !== null) {
     // cast: only `snapshotOf` sets this member.
     if (CONTENTS in source) return source[CONTENTS] as SnapshotContents;
+    if (isNamedDisk(source) && path.at(-1) === 'from') {
+      const disk = await frozenDisks.ofNamed({ disk: source.name, network: source.network });
+      return { server, options: {}, files: {}, disk, isNamedDisk: true };
+    }
     // cast: a Response has a Blob's method too.
     const bytes = viewOf('arrayBuffer' in source ? await (source as Blob).arrayBuffer() : source);
     if (bytes !== undefined) return await decodeSnapshot(bytes, 'the data');

@@ -52,6 +52,8 @@ function isWithin(path: string, directory: string): boolean {
 export class Storage {
   /** Whether the root disk has just been copied from a snapshot. */
   isRestored = false;
+  /** Whether {@link copyNamedDisk} was called. @internal */
+  isCopyOfNamedDisk = false;
   /** The lines that the server's output begins with. @internal */
   warnings = '';
   /** Those of the server that is to run on these files. @internal */
@@ -95,6 +97,12 @@ export class Storage {
   /** Makes the root disk count as stored, which it is for a simulated node. @internal */
   simulate(): void {
     this.#root.isSimulated = true;
+  }
+
+  /** Notes that the root disk is a copy of a named one. Its recipe is to treat it as stored, too. @internal */
+  copyNamedDisk(): void {
+    this.isCopyOfNamedDisk = true;
+    if (this.isInMemory('/')) this.simulate();
   }
 
   /** Whether the server can write to a directory of this machine. */
@@ -241,6 +249,11 @@ export class Storage {
     from: string,
     to: string,
   ): Promise<void> {
+    // An empty server would pass for one that has lost its data.
+    if (this.isCopyOfNamedDisk) {
+      const message = `the disk in the option from has no data of this server in ${to}; check its name, and give the options of the server that has used it`;
+      throw Object.assign(new Error(message), { code: 'EINVAL' });
+    }
     const source = Promise.resolve(isUrl(prepared) ? await packagedDisk(prepared) : prepared);
     // A start that has timed out does not wait for it.
     source.catch(() => undefined);

@@ -77,7 +77,7 @@ export class Supervisor {
     this.#options = options;
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     // A message port halves the time of a page's short requests, and gains nothing in Node.js.
-    const usesPort = options.carrier === 'auto' && typeof process === 'undefined';
+    const usesPort = (options.carrier ?? 'auto') === 'auto' && typeof process === 'undefined';
     this.#sockets = network(
       options.network ?? DEFAULT_NETWORK,
       usesPort ? { carrier: 'auto' } : {},

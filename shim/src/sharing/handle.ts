@@ -206,9 +206,10 @@ export class Handle<View> implements Subscriber<View> {
 
   #late(): Error {
     const { title, timeoutMs = DEFAULT_TIMEOUT_MS } = this.service;
-    return coded(
-      'ETIMEDOUT',
-      `no tab had ${title} ready within ${timeoutMs} ms; close the tabs that do not respond`,
-    );
+    const { outage } = this.#member;
+    const remedy = outage
+      ? `it starts when ${outage.url} is reachable again`
+      : 'close the tabs that do not respond';
+    return coded('ETIMEDOUT', `no tab had ${title} ready within ${timeoutMs} ms; ${remedy}`);
   }
 }

@@ -16,6 +16,7 @@ import {
   type Message,
   type State,
 } from './messages.ts';
+import { Outage } from './outage.ts';
 import type { Chunk, Runtime, Service } from './service.ts';
 import { takeTurn, watchPage, type PageState } from './turn.ts';
 
@@ -47,6 +48,8 @@ export interface Subscriber<View> {
 export class Member<View> {
   readonly life: Life;
   readonly backlogs = new Map<string, Backlog>();
+  /** What keeps this tab from taking over. */
+  outage: Outage | undefined;
   readonly #runtime: Runtime;
   readonly #subscribers = new Set<Subscriber<View>>();
   readonly #terms = new Map<string, Term<View>>();
@@ -67,6 +70,7 @@ export class Member<View> {
   #endStandBy: ((isNeeded: boolean) => void) | undefined;
   #hasBacklog = false;
   #attemptsLeft = 1;
+  #hasBeenReady = false;
 
   /** @param predecessor - Resolves when this tab's last member of the service has left. */
   constructor(runtime: Runtime, service: Service<View>, predecessor = Promise.resolve()) {
@@ -167,6 +171,7 @@ export class Member<View> {
       // Not earlier: until its own last term has ended, this tab ignores the state of another.
       this.#greet();
       const turn = new AbortController();
+      let failure: [unknown] | undefined;
       const giveUp = (): void => turn.abort();
       awake.addEventListener('abort', giveUp);
       try {
@@ -176,7 +181,8 @@ export class Member<View> {
       } catch (error) {
         if (turn.signal.aborted) continue;
         if (isOver() && this.#leader?.hasStarted === true) throw error;
-        if (--this.#attemptsLeft <= 0) this.#fail(error);
+        if (this.#hasBeenReady && this.#runtime.platform.hasTabs) failure = [error];
+        else if (--this.#attemptsLeft <= 0) this.#fail(error);
       } finally {
         if (this.#leader && isOver() && !turn.signal.aborted) {
           await this.life.finish().catch(() => undefined);
@@ -187,7 +193,26 @@ export class Member<View> {
         awake.removeEventListener('abort', giveUp);
         giveUp();
       }
+      // Without the turn, so that a tab that has all files can take over meanwhile.
+      if (failure && !isOver()) await this.#afterFailedTakeover(failure[0], over);
     }
+  }
+
+  async #afterFailedTakeover(error: unknown, over: AbortSignal): Promise<void> {
+    const outage = await abortable(Outage.behind(error), over).catch(() => undefined);
+    if (over.aborted) return;
+    if (outage === undefined) {
+      if (--this.#attemptsLeft <= 0) this.#fail(error);
+      return;
+    }
+    console.warn(
+      `backtab: this tab cannot run ${this.#service.title} until ${outage.url} is reachable`,
+    );
+    this.outage = outage;
+    // It has ignored the states of other tabs while it was leading.
+    this.#greet();
+    await outage.end(this.#runtime.platform.host, over);
+    this.outage = undefined;
   }
 
   async #lead(turn: AbortSignal): Promise<void> {
@@ -279,7 +304,8 @@ export class Member<View> {
     for (const each of this.#subscribers) each.onstate(state);
     if (!state.isReady || this.#subscribers.size === 0) return;
     this.#attemptsLeft = ATTEMPTS;
-    if (!this.isLeading) this.#endStandBy ??= this.#service.standBy?.();
+    this.#hasBeenReady = true;
+    if (!this.isLeading && !this.outage) this.#endStandBy ??= this.#service.standBy?.();
   }
 
   #beginTerm(state: State<View>): Term<View> {

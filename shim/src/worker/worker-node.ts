@@ -381,11 +381,13 @@ export class WorkerNode {
 
 /** Loads a program without a node. */
 export async function prepareProgram(
-  { url, layerUrls, precompiled }: PrepareMessage,
+  { url, layerUrls, precompiled, isStandBy }: PrepareMessage,
   shell: WorkerHost,
 ): Promise<Program> {
   const host = shell.createHost();
   locateLayers(host, layerUrls);
+  // The node that needs it tries again, and reports a failure.
+  if (isStandBy === true) loadLayer(host, 'server').catch(() => undefined);
   try {
     return (
       (precompiled && (await loadPrecompiled(host, precompiled))) ??

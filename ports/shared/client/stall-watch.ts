@@ -1,0 +1,50 @@
+import { every } from './timers.ts';
+import type { Wire } from './wire.ts';
+
+const PATIENCE_MS = 5000;
+
+/**
+ * Warns of a deadlock that the server cannot see: a transaction's function awaits a query on another connection,
+ * which waits for that transaction. A legitimate wait looks the same, so nothing fails.
+ */
+export class StallWatch {
+  /** Since when each connection has been idle in a transaction, by `performance.now()`. */
+  readonly #idle = new Map<Wire, number>();
+  readonly #waits = new Set<{ readonly sinceMs: number }>();
+  #stop: (() => void) | undefined;
+
+  /** Follows a statement, or a request for a pool's connection. */
+  async follow<T>(result: Promise<T>): Promise<T> {
+    const wait = { sinceMs: performance.now() };
+    this.#waits.add(wait);
+    try {
+      return await result;
+    } finally {
+      this.#waits.delete(wait);
+    }
+  }
+
+  setIdleInTransaction(wire: Wire, isIdle: boolean): void {
+    if (!isIdle) {
+      this.#idle.delete(wire);
+      return;
+    }
+    this.#idle.set(wire, performance.now());
+    this.#stop ??= every(PATIENCE_MS / 10, () => this.#check());
+  }
+
+  #check(): void {
+    const limitMs = performance.now() - PATIENCE_MS;
+    for (const wire of this.#idle.keys()) if (!wire.isOpen) this.#idle.delete(wire);
+    const stalled = [...this.#idle].filter(([, sinceMs]) => sinceMs <= limitMs);
+    if (stalled.length > 0 && [...this.#waits].some(({ sinceMs }) => sinceMs <= limitMs)) {
+      for (const [wire] of stalled) this.#idle.delete(wire);
+      console.warn(
+        "backtab: a query has waited for five seconds while a transaction is idle, which may be a deadlock; inside a transaction, use its own object, such as Drizzle's tx or Kysely's trx, instead of db",
+      );
+    }
+    if (this.#idle.size > 0) return;
+    this.#stop?.();
+    this.#stop = undefined;
+  }
+}
