@@ -1,6 +1,6 @@
 /**
- * The suite `queries`: `server.query` from a page, beside PGlite in its own worker. Both keep their data in memory.
- * The second baseline is PGlite behind one bare message for each query, which other tabs could not share.
+ * The suite `queries`: `server.query` from a page, in memory and on a durable disk. One baseline is PGlite in its own
+ * worker. The others are PGlite behind one bare message for each query, which other tabs could not share.
  */
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,32 +16,63 @@ import { report } from '../support/rows.ts';
 const ROUNDS = 3;
 const PGLITE = '/node_modules/@electric-sql/pglite/dist';
 const OURS = 'backtab';
-const peers = {
-  'PGlite in its worker': '/pglite.js',
-  'PGlite behind `postMessage`': '/bare.js',
-};
-const entries = { [OURS]: '/node_modules/@backtab/postgres-18/index.js', ...peers };
-const works = [
-  'PostgreSQL 18: 1,000 short queries, after the start',
-  'PostgreSQL 18: 1,000 more short queries',
+const PACKAGE = '/node_modules/@backtab/postgres-18/index.js';
+
+/** A module, and the options for its `start`. */
+type Side = readonly [entry: string, options: object];
+
+/** What is measured on one database. */
+interface Series {
+  readonly works: readonly string[];
+  /** Whether a work ends early after five seconds, and its figure is the time of one query. */
+  readonly isSampled: boolean;
+  readonly sides: Readonly<Record<string, Side>>;
+}
+
+const allSeries: readonly Series[] = [
+  {
+    works: [
+      'PostgreSQL 18: 1,000 short queries, after the start',
+      'PostgreSQL 18: 1,000 more short queries',
+    ],
+    isSampled: false,
+    sides: {
+      [OURS]: [PACKAGE, {}],
+      'PGlite in its worker': ['/pglite.js', {}],
+      'PGlite behind `postMessage`': ['/bare.js', {}],
+    },
+  },
+  {
+    works: ['PostgreSQL 18: a short query on a durable disk'],
+    isSampled: true,
+    sides: {
+      [OURS]: [PACKAGE, { disk: 'notes' }],
+      'PGlite on IndexedDB': ['/bare.js', { dataDir: 'idb://notes' }],
+      'PGlite with `relaxedDurability`': [
+        '/bare.js',
+        { dataDir: 'idb://notes', relaxedDurability: true },
+      ],
+    },
+  },
 ];
 
 /** Runs in the page. Every fourth query is an `INSERT`, and the others read that row. Resolves to milliseconds. */
-async function measure(entry: string): Promise<number[]> {
+async function measure([entry, options]: Side, { works, isSampled }: Series): Promise<number[]> {
   // cast: PGlite has the same method.
-  const database = await ((await import(entry)) as typeof Postgres).start();
+  const database = await ((await import(entry)) as typeof Postgres).start(options);
   await database.query('CREATE TABLE notes (id int PRIMARY KEY, body text)');
   const times = [];
-  for (const first of [0, 1000]) {
+  for (const first of works.map((_, index) => index * 1000)) {
     const startMs = performance.now();
-    for (let id = first; id < first + 1000; id += 4) {
+    let id = first;
+    for (; id < first + 1000 && !(isSampled && performance.now() - startMs > 5000); id += 4) {
       await database.query('INSERT INTO notes VALUES ($1, $2)', [id, `note ${id}`]);
       for (let read = 0; read < 3; read++) {
         const { rows } = await database.query('SELECT * FROM notes WHERE id = $1', [id]);
         if (rows[0]?.['body'] !== `note ${id}`) throw new Error(`${entry} has lost a row`);
       }
     }
-    times.push(performance.now() - startMs);
+    times.push((performance.now() - startMs) / (isSampled ? id - first : 1));
   }
   return times;
 }
@@ -72,20 +103,26 @@ writeFileSync(
     worker.onmessage = ({ data }) => resolve(data);
     worker.postMessage(args);
   });
-  export const start = () => ({ query });`,
+  export const start = (options) => query(options).then(() => ({ query }));`,
 );
 writeFileSync(
   join(directory, 'bare-worker.js'),
   `import { PGlite } from '${PGLITE}/index.js';
-  const database = new PGlite();
-  onmessage = async ({ data }) => postMessage(await database.query(...data));`,
+  onmessage = async ({ data: [options] }) => {
+    const database = await PGlite.create(options);
+    onmessage = async ({ data }) => postMessage(await database.query(...data));
+    postMessage('ready');
+  };`,
 );
 
+const runs = allSeries.flatMap((series) =>
+  Object.entries(series.sides).map(([name, side]) => ({ series, name, side })),
+);
 const figures = new Figures();
 const files = await PageServer.start({ directory });
 try {
   for (let round = 0; round < ROUNDS; round++) {
-    for (const [side, entry] of Object.entries(entries)) {
+    for (const { series, name, side } of runs) {
       // A browser would keep the optimized code of the last round.
       const fresh = await startFreshBrowser('chromium', false);
       try {
@@ -93,8 +130,8 @@ try {
         await page.goto(files.origin);
         const imports = { backtab: '/node_modules/backtab/shim/dist/index.js' };
         await page.addScriptTag({ type: 'importmap', content: JSON.stringify({ imports }) });
-        const times = await page.evaluate(measure, entry);
-        works.forEach((what, index) => figures.add(what, side, times[index] ?? NaN));
+        const times = await page.evaluate(measure, side, series);
+        series.works.forEach((what, index) => figures.add(what, name, times[index] ?? NaN));
       } finally {
         await fresh.close();
       }
@@ -103,8 +140,10 @@ try {
 } finally {
   files.stop();
 }
-for (const what of works)
-  for (const name of Object.keys(peers))
+for (const [what, sides] of allSeries.flatMap(({ works, sides }) =>
+  works.map((each) => [each, sides] as const),
+))
+  for (const name of Object.keys(sides).filter((each) => each !== OURS))
     report({
       ...{
         table: 'servers',

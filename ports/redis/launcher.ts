@@ -60,7 +60,8 @@ async function recipeOf(
   const secret = valueOf('requirepass', directives) ?? '';
   warnOfDockerVariables(title, dockerVariablesOf(secret, port), options, storage);
   // Without files to load, Redis answers as soon as it listens.
-  const mayHaveData = hasRun || (options.disk ?? options.mounts ?? options.files) !== undefined;
+  const { disk, mounts, files, from } = options;
+  const mayHaveData = hasRun || (disk ?? mounts ?? files ?? from) !== undefined;
   const probe = async (redis: Conversation): Promise<boolean> => {
     if (password && (await ask(redis, 'PING')).startsWith('+PONG')) {
       throw new Error(

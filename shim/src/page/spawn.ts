@@ -3,6 +3,7 @@ import { concatenate } from '../concatenate.ts';
 import { watchForFailure } from './failures.ts';
 import { hasBlobs, readSpawnOptions, withBlobsRead } from './spawn-arguments.ts';
 import { DEFAULT_NETWORK, type NodeDescription } from '../common/description.ts';
+import { isFirefox } from '../disk/store/firefox.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { messageOf } from '../thrown.ts';
 import { platform } from './platform.ts';
@@ -199,7 +200,12 @@ class PageNode implements Node {
 
   constructor(options: SpawnOptions, node: NodeDescription, placement: Placement | undefined) {
     this.#locks = placement?.locks ?? platform.host.locks();
-    this.#hasPagePorts = placement !== undefined && node.carrier === undefined && platform.hasTabs === true;
+    // In Firefox, a round trip through a port takes longer.
+    this.#hasPagePorts =
+      placement !== undefined &&
+      node.carrier === undefined &&
+      platform.hasTabs === true &&
+      !isFirefox();
     const argv0 = programName(options.program);
     const mounts = node.mounts.map(({ archive, directory, ...mount }) => ({
       ...mount,

@@ -37,7 +37,10 @@ await project.run('backtab', 'setup');
 await runOk('npm', ['run', 'api'], { cwd, env });
 await runOk('npm', ['run', 'build'], { cwd, env });
 
-write('src/Visits.jsx', blockOf(GUIDE, 'import { start }').text);
+write(
+  'src/Visits.jsx',
+  blockOf(GUIDE, "import { start } from '@backtab/postgres-18';\nimport { useEffect").text,
+);
 write('src/guide.jsx', read('src/main.jsx').replaceAll('App', 'Visits'));
 write('guide.html', read('index.html').replace('main.jsx', 'guide.jsx'));
 
@@ -122,8 +125,10 @@ for (const name of browserNames) {
 
     test("the guide's component runs its statement once under StrictMode", async (t) => {
       const url = `${await serveWithVite(t, 'node_modules/vite', cwd)}guide.html`;
-      await open(t, url, 'Visit 1');
-      await open(t, url, 'Visit 2');
+      const first = await open(t, url, 'Visit 1');
+      await first.reload();
+      await shows(first, 'Visit 2');
+      await open(t, url, 'Visit 3');
     });
 
     test("the guide's page runs from a CDN, and reports an HTML page in place of a script", async (t) => {
