@@ -129,10 +129,14 @@ class Session extends MySqlRemoteSession<Schema, TablesRelationalConfig> {
   }
 }
 
-/** The session of an open transaction. A migrator's own transaction becomes part of it. */
+/** The session of an open transaction. That ends a migrator's own transaction, too. */
 function sessionOn(query: Query, settings: Settings<core.MySqlDialect>): Session {
   const rollback = (): Promise<void> => query('ROLLBACK').then(() => undefined);
-  const transaction: Pool['transaction'] = async (work) => await work({ query, rollback });
+  const transaction: Pool['transaction'] = async (work) => {
+    // Creating its table has committed the outer one.
+    await query('BEGIN');
+    return await work({ query, rollback });
+  };
   return new Session(() => Promise.resolve({ query, transaction }), settings);
 }
 

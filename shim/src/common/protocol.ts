@@ -85,8 +85,8 @@ export interface PrepareMessage {
   readonly layerUrls: LayerUrls;
   /** Gets one message: the program as {@link Precompiled}, or undefined if the worker is to load it by its URL. */
   readonly precompiled: MessagePort | undefined;
-  /** Whether to load all other code of a server, too, for a takeover that may find the web host unreachable. */
-  readonly isStandBy?: boolean;
+  /** With it, the server's other code and these images are loaded too, since a takeover may find no web host. */
+  readonly standBy?: { readonly images: readonly string[] } | undefined;
 }
 
 /** A program's file, and the module in it that the page has compiled. */

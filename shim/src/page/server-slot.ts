@@ -1,7 +1,7 @@
 import { readSpawnOptions } from './spawn-arguments.ts';
 import { checkpointPlace } from '../checkpoint-place.ts';
 import type { NodeDescription } from '../common/description.ts';
-import type { Precompiled, Replaceable, SlotRequest } from '../common/protocol.ts';
+import type { Precompiled, PrepareMessage, Replaceable, SlotRequest } from '../common/protocol.ts';
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import type { Cancel } from '../host/clock.ts';
 import type { LockHolder } from '../host/locks.ts';
@@ -27,7 +27,10 @@ const EXPECTED_MS = 60_000;
 type ProgramOf = (options: object) => URL | undefined;
 
 /** The packages that have been imported, by specifier. */
-const packages = new Map<string, { programOf: ProgramOf; preload: (() => void) | undefined }>();
+const packages = new Map<
+  string,
+  { programOf: ProgramOf; preload: (() => void) | undefined; images: readonly URL[] }
+>();
 
 /** Returns undefined for a program that its worker is to compile. The promise never rejects. */
 type Precompiler = (program: URL) => Promise<Precompiled | undefined> | undefined;
@@ -76,9 +79,15 @@ export class ServerSlot {
    * Makes a package known to {@link expect} and {@link standBy}.
    *
    * @param preload - Begins to read the other files that each start needs.
+   * @param images - Those that each start mounts.
    */
-  static define(specifier: string, programOf: ProgramOf, preload?: () => void): void {
-    packages.set(specifier, { programOf, preload });
+  static define(
+    specifier: string,
+    programOf: ProgramOf,
+    preload?: () => void,
+    images: readonly URL[] = [],
+  ): void {
+    packages.set(specifier, { programOf, preload, images });
   }
 
   /**
@@ -97,7 +106,7 @@ export class ServerSlot {
    * @returns a function that ends the worker, or leaves it to the start that follows
    */
   static standBy(specifier: string, options: object): (isNeeded: boolean) => void {
-    const { programOf, preload } = packages.get(specifier) ?? {};
+    const { programOf, preload, images = [] } = packages.get(specifier) ?? {};
     const program = programOf?.(options);
     let pooled: PooledWorker | undefined;
     const end = (isNeeded: boolean): void => {
@@ -115,7 +124,9 @@ export class ServerSlot {
         failed: () => end(false),
         pagehide: () => end(false),
       };
-      sendProgram(pooled.worker, program, true);
+      sendProgram(pooled.worker, program, {
+        images: images.map((url) => launcher.resolveUrl(url).href),
+      });
     } catch {
       // The start repeats the failure, and reports it.
     }
@@ -297,13 +308,13 @@ function prepareWorker(
   }
 }
 
-function sendProgram(worker: NodeWorker, program: URL, isStandBy = false): void {
+function sendProgram(worker: NodeWorker, program: URL, standBy?: PrepareMessage['standBy']): void {
   const compiling = precompile?.(program);
   const channel = compiling && new MessageChannel();
   void compiling?.then((result) => channel?.port1.postMessage(result));
   const [url, precompiled] = [launcher.resolveUrl(program).href, channel?.port2];
   const transfer = precompiled ? [precompiled] : [];
-  worker.post({ type: 'prepare', url, layerUrls: layerUrls(), precompiled, isStandBy }, transfer);
+  worker.post({ type: 'prepare', url, layerUrls: layerUrls(), precompiled, standBy }, transfer);
 }
 
 const WORKER_ENDED = "the server's worker has ended";

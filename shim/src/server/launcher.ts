@@ -48,6 +48,7 @@ export function defineServer<Options extends ServerOptions>(
     specifierOf(kind.assets.name),
     (options) => programOf(kind, options),
     () => preloadDisks(kind.assets, false),
+    Object.values(kind.assets.images ?? {}),
   );
   const { name } = kind.assets;
   const validate: Launcher<Options>['validate'] = (options) => {

@@ -4,7 +4,7 @@ import type { Disk } from '../disk/index.ts';
 import { every } from '../host/clock.ts';
 import type { Host } from '../host/host.ts';
 import { readRelayed, RELAY_PROTOCOL } from '../relay.ts';
-import { nameOfUrl } from '../urls.ts';
+import { fetchUrl, nameOfUrl } from '../urls.ts';
 import { loadLayer } from '../wasi/layers.ts';
 
 /** How long mounting may take before the page is told, in ms; then it is told as often. */
@@ -23,6 +23,22 @@ export interface ArchiveParts {
   readonly onidentity?: ArchiveOptions['onidentity'];
 }
 
+/** A larger archive is not downloaded ahead, since its program may read little of it. In bytes. */
+const LARGEST_KEPT = 4 << 20;
+
+// oxlint-disable-next-line eslint-js/no-restricted-syntax -- they belong to the worker, like its programs
+const kept = new Map<string, Blob>();
+
+/** Downloads a small archive and the code that mounts it, for a later node of this worker. */
+export async function keepArchive(host: Host, url: string): Promise<void> {
+  const [response] = await Promise.all([fetchUrl(url), loadLayer(host, 'archive')]);
+  const { ok, headers, body } = response;
+  const isWanted = ok && !/html/.test(headers.get('content-type') ?? '');
+  if (isWanted && Number(headers.get('content-length')) <= LARGEST_KEPT)
+    kept.set(url, await response.blob());
+  else await body?.cancel();
+}
+
 /** Mounts the image or tar archive at an absolute URL. */
 export async function mountArchive(url: string, parts: ArchiveParts): Promise<Disk> {
   const { HttpSource, openArchive, openBlocks } = await loadLayer(parts.host, 'archive');
@@ -35,7 +51,11 @@ export async function mountArchive(url: string, parts: ArchiveParts): Promise<Di
   const source =
     openFile && url.startsWith('file:')
       ? openFile(url, signal)
-      : new HttpSource(host, url, { signal, onprogress: (bytes) => void (received = bytes) });
+      : new HttpSource(host, url, {
+          signal,
+          copy: kept.get(url),
+          onprogress: (bytes) => void (received = bytes),
+        });
   const stopNotices = every(host, NOTICEABLE_MS, () => {
     progress(`reading ${name}: ${(received / 2 ** 20).toFixed(1)} MiB`);
   });

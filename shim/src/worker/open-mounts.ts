@@ -11,6 +11,8 @@ import { Mounts, type Mounted, type Volume } from './mounts.ts';
 /** What opening disks and archives needs from their node. */
 export interface MountParts extends Omit<ArchiveParts, 'cacheSize' | 'onidentity'> {
   readonly disks: NamedDisks;
+  /** Whether a full disk is reported in the node's output. Some servers abort without saying why. */
+  readonly isServer?: boolean;
   readonly frozen?: ServerStart['frozen'] | undefined;
   readonly checkpoints?: ServerStart['checkpoints'];
   readonly openDirectory?: DirectoryOpener | undefined;
@@ -87,7 +89,7 @@ const NOTICEABLE_MS = 500;
 async function openNamedDisk(
   disk: string,
   node: NamedNode,
-  { host, disks, signal, progress }: MountParts,
+  { host, disks, signal, progress, warn, isServer }: MountParts,
   faults: FaultyParts | undefined,
 ): Promise<Disk> {
   const { cacheSize, durability = 'strict', storage } = node;
@@ -104,7 +106,9 @@ async function openNamedDisk(
     progress(message);
   });
   try {
-    const options = { durability, cacheSize, owner, signal, onprogress };
+    const onfull =
+      isServer === true ? () => warn(`backtab: disk "${name}" has no space left`) : undefined;
+    const options = { durability, cacheSize, owner, signal, onprogress, onfull };
     return await openDisk(host, faults?.store(store) ?? store, options);
   } finally {
     stopNotices();

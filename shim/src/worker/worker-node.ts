@@ -35,6 +35,7 @@ import {
 } from '../common/protocol.ts';
 import { answerProcessQuestions } from '../common/process-questions.ts';
 import { reachOf } from '../common/reach.ts';
+import { keepArchive } from './archives.ts';
 import { serveNativeProcess } from './native-port.ts';
 import { relayStreams } from './relayed-streams.ts';
 import { RemoteLocks } from './remote-locks.ts';
@@ -286,7 +287,17 @@ export class WorkerNode {
     const streams = { stdin: this.#stdin, ...this.#outputs };
     const demand = (bytes: number): void => this.#post({ type: 'stdin-demand', bytes });
     const { frozen, checkpoints } = server ?? {};
-    const mounting = { host, frozen, disks, openFile, openDirectory, signal, progress, warn };
+    const mounting = {
+      host,
+      frozen,
+      disks,
+      openFile,
+      openDirectory,
+      signal,
+      progress,
+      warn,
+      isServer: server !== undefined,
+    };
     return {
       program: server
         ? this.#fetchServer(program, server, signal)
@@ -381,20 +392,24 @@ export class WorkerNode {
 
 /** Loads a program without a node. */
 export async function prepareProgram(
-  { url, layerUrls, precompiled, isStandBy }: PrepareMessage,
+  { url, layerUrls, precompiled, standBy }: PrepareMessage,
   shell: WorkerHost,
 ): Promise<Program> {
   const host = shell.createHost();
   locateLayers(host, layerUrls);
-  // The node that needs it tries again, and reports a failure.
-  if (isStandBy === true) loadLayer(host, 'server').catch(() => undefined);
+  // The node that needs them tries again, and reports a failure.
+  const others = Promise.allSettled(
+    standBy
+      ? [loadLayer(host, 'server'), ...standBy.images.map((each) => keepArchive(host, each))]
+      : [],
+  );
   try {
     return (
       (precompiled && (await loadPrecompiled(host, precompiled))) ??
       (await fetchProgram(host, { kind: 'url', url }, shell, new AbortController().signal))
     );
   } finally {
-    host.close();
+    void others.then(() => host.close());
   }
 }
 

@@ -33,7 +33,7 @@ async function join(site: Site, reloaded?: Page, starts = true): Promise<Page> {
   return tab;
 }
 
-/** Resolves to the tab's warnings so far. */
+/** Collects what a tab prints. */
 function warningsOf(tab: Page): string[] {
   const lines: string[] = [];
   tab.on('console', (message) => lines.push(message.text()));
@@ -48,8 +48,15 @@ test(`${server}: a tab that stands by takes over without the web host`, async ()
   const loaded = new Set<string>();
   second.on('requestfinished', (request) => loaded.add(request.url()));
   await run(second, `${CLIENT} ${START}`);
-  const needed = [/client\.js/, /wasi-server\.js/, /\.wasm/, ...(isPostgres ? [/usr\.snapshot/] : [])];
-  await until('the second tab has its files', () => needed.every((file) => file.test([...loaded].join())));
+  const needed = [
+    /client\.js/,
+    /wasi-server\.js/,
+    /\.wasm/,
+    ...(isPostgres ? [/usr\.snapshot/] : isSql ? [/mariadb\.img/, /wasi-archive\.js/] : []),
+  ];
+  await until('the second tab has its files', () =>
+    needed.every((file) => file.test([...loaded].join())),
+  );
   site.browser.goOffline();
   await first.close();
   assert.equal(await run(second, `await add(1, bytes('y')); return count()`), 2);
@@ -71,7 +78,9 @@ test(`${server}: a tab that lacks a file takes over when the web host is back`, 
   await run(second, 'Worker = Real');
   await first.close();
   await run(second, 'counting = count()');
-  await until('the tab says why it waits', () => /until http\S+ is reachable/.test(warnings.join()));
+  await until('the tab says why it waits', () =>
+    /until http\S+ is reachable/.test(warnings.join()),
+  );
   await goOnline();
   assert.equal(await run(second, 'return counting'), 1);
 });

@@ -24,6 +24,8 @@ const SMALL_BLOB = 16 << 20;
 export interface HttpOptions {
   /** Ends all requests, present and future. */
   readonly signal?: AbortSignal | undefined;
+  /** The file, if it has been downloaded before. */
+  readonly copy?: Blob | undefined;
   /** The pause before each repetition of a request that has failed, in milliseconds. */
   readonly retryMs?: readonly number[] | undefined;
   /** Milliseconds without a byte after which a request has failed. The default is 30,000. */
@@ -65,6 +67,7 @@ export class HttpSource implements Source {
     this.#clock = clock;
     this.#url = url;
     this.#options = options;
+    this.#copy = options.copy && rangesOf(options.copy);
   }
 
   get detectsChanges(): boolean {

@@ -40,6 +40,8 @@ export interface CommitterOptions {
   readonly defersSyncs?: boolean | undefined;
   /** Called after every completed commit. */
   readonly oncommit: ((info: CommitInfo) => void) | undefined;
+  /** See `DiskOptions`. */
+  readonly onfull?: (() => void) | undefined;
 }
 
 /** What a completed commit held. */
@@ -551,6 +553,7 @@ export class Committer {
       this.#dirtyFiles.add(file);
     }
     if (error instanceof CommitError && error.reason === 'full') {
+      if (!this.#full) this.#options.onfull?.();
       this.#full = true;
       this.#cancelWriteBack?.();
       this.#cancelWriteBack = undefined;

@@ -143,6 +143,7 @@ export function diskParts(
       writeBackMs: Number.isFinite(writeBackMs) ? writeBackMs : undefined,
       defersSyncs: options.defersSyncs,
       oncommit: options.oncommit,
+      onfull: options.onfull,
     },
   );
   return { ...parts, committer, inodes, blocks, readOnly, now };

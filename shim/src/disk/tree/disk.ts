@@ -54,6 +54,8 @@ export interface DiskOptions {
   readonly onprogress?: ((part: number) => void) | undefined;
   /** Called after each completed commit, for statistics. */
   readonly oncommit?: ((info: CommitInfo) => void) | undefined;
+  /** Called when a commit finds no space, unless the last one has found none either. */
+  readonly onfull?: (() => void) | undefined;
 }
 
 /** A new value for one of an inode's times: a time, the present, or what it was. */
