@@ -71,7 +71,8 @@ export class MariaDBConnection implements SqlConnection<Result>, Cancellation {
   }
 
   runScript(sql: string, options: QueryOptions): Promise<Result> {
-    const send = () => runScript(this.#client, bytesOf(sql), { isVerbatim: true });
+    const send = () =>
+      runScript(this.#client, bytesOf(sql), { isVerbatim: true, signal: options.signal });
     return cancellable(this, options, () => this.#request(send, options));
   }
 

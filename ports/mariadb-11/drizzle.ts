@@ -174,7 +174,7 @@ export function drizzle<Tables extends Schema = Record<string, never>>(
 const LOCK = "SELECT 1 WHERE GET_LOCK('drizzle migrations', 31536000)";
 
 const FIND_TABLE =
-  'SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?';
+  'SELECT 1 FROM information_schema.tables WHERE table_name = ? AND table_schema = coalesce(?, DATABASE())';
 
 /**
  * Applies the migrations that the database lacks, with Drizzle's own migrator and table, in a page or in Node.js.
@@ -198,8 +198,9 @@ export async function migrate(
       if ((await query(LOCK)).rowCount === 0)
         throw new Error('the wait for the migrations of another tab was interrupted; try again');
       const session = sessionOn(query, settings);
-      const hasTable = async (name: string) => (await query(FIND_TABLE, [name])).rowCount > 0;
-      await runMigrations(migrations, options, hasTable, (due) =>
+      const hasTable = async (name: string, schema?: string) =>
+        (await query(FIND_TABLE, [name, schema])).rowCount > 0;
+      await runMigrations(migrations, options, undefined, hasTable, (due) =>
         migrate1
           ? migrate1(due, databaseOn(session, settings), options)
           : // cast: it reads no folder.

@@ -14,6 +14,8 @@ export interface RunOptions extends ScriptOptions {
   readonly include?: (path: string, line: number) => Promise<void>;
   /** Whether a routine needs no `DELIMITER`, as for the migration tools that let the server split a file. */
   readonly joinsBodies?: boolean;
+  /** Once it is aborted, no further statement begins. */
+  readonly signal?: AbortSignal | undefined;
   /** Gets the server's warnings, without its notes, and where their statement begins. */
   readonly warn?: ((message: string, offset: number) => void) | undefined;
 }
@@ -43,6 +45,7 @@ export async function runScript(
     }
   };
   for (const { sql, offset, isSource = false } of statements) {
+    options.signal?.throwIfAborted();
     if (isSource) {
       await options.include?.(textOf(sql), lineOf(script, offset));
       continue;

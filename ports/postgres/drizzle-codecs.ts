@@ -29,7 +29,8 @@ export function codecsOf(core: object): unknown {
         normalizeParamArray: exportOf(core, 'makeGeometryArray'),
       });
   }
-  const toJson = (value: unknown): string => JSON.stringify(value);
+  const toJson = (value: unknown): string =>
+    JSON.stringify(value, (_, each: unknown) => (typeof each === 'bigint' ? String(each) : each));
   const json = {
     normalizeParam: toJson,
     normalizeParamArray: call('arrayCompatNormalizeInput', toJson, true),

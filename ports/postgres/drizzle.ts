@@ -157,7 +157,8 @@ export function drizzle<Tables extends Schema = Record<string, never>>(
 /** The lock's number is "drizzle" in ASCII. The next statement must see what the last holder has committed. */
 const LOCK = `SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(x'6472697a7a6c65'::int8)`;
 
-const FIND_TABLE = 'SELECT FROM pg_catalog.pg_tables WHERE tablename = $1';
+const FIND_TABLE =
+  'SELECT FROM pg_catalog.pg_tables WHERE tablename = $1 AND schemaname = coalesce($2, current_schema())';
 
 /** How often a migration is begun while its server moves to other tabs. */
 const ATTEMPTS = 3;
@@ -180,12 +181,18 @@ export async function migrate(
   const apply = async ({ query }: { query: Query }): Promise<void> => {
     await query(LOCK);
     const session = sessionOn(query, settings);
-    const hasTable = async (name: string) => (await query(FIND_TABLE, [name])).rowCount > 0;
-    await runMigrations(migrations, options, hasTable, (due) =>
-      migrate1
-        ? migrate1(due, databaseOn(session, settings), options)
-        : // cast: it reads no folder.
-          settings.dialect.migrate(due, session, options as never),
+    const hasTable = async (name: string, schema?: string) =>
+      (await query(FIND_TABLE, [name, schema])).rowCount > 0;
+    await runMigrations(
+      migrations,
+      options,
+      options.migrationsSchema ?? 'drizzle',
+      hasTable,
+      (due) =>
+        migrate1
+          ? migrate1(due, databaseOn(session, settings), options)
+          : // cast: it reads no folder.
+            settings.dialect.migrate(due, session, options as never),
     );
   };
   // A migration's SET must not reach the application's connections.

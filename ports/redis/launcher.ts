@@ -57,6 +57,8 @@ async function recipeOf(
   };
   const all = [...directivesOf(config), ...directives];
   const dataDirectory = absolute(valueOf('dir', all) ?? '/');
+  if (options.from !== undefined && !hasRun && !(await hasData(storage, dataDirectory, all)))
+    storage.noteMissingData(dataDirectory);
   const secret = valueOf('requirepass', directives) ?? '';
   warnOfDockerVariables(title, dockerVariablesOf(secret, port), options, storage);
   // Without files to load, Redis answers as soon as it listens.
@@ -114,6 +116,23 @@ function dockerVariablesOf(password: string, port: number): DockerVariables {
     [/^(REDIS|VALKEY)_(AOF_ENABLED|RDB_POLICY|DISABLE_COMMANDS|ACLFILE)$/, 'config'],
     [/^(REDIS|VALKEY)_(REPLICATION_MODE|(MASTER|PRIMARY)_(HOST|PASSWORD))$/, 'config'],
   ];
+}
+
+/** Whether the directory has a file that the server would load. */
+async function hasData(
+  storage: Storage,
+  directory: string,
+  directives: readonly Directive[],
+): Promise<boolean> {
+  const setting = (name: string): string | undefined => valueOf(name, directives);
+  const log = setting('appendfilename') ?? 'appendonly.aof';
+  const names =
+    setting('appendonly')?.toLowerCase() === 'yes'
+      ? [log, `${setting('appenddirname') ?? 'appendonlydir'}/${log}.manifest`]
+      : [setting('dbfilename') ?? 'dump.rdb'];
+  return (await Promise.all(names.map((name) => storage.exists(`${directory}/${name}`)))).includes(
+    true,
+  );
 }
 
 /** Whether the server may write to its directory without a command such as SAVE. */

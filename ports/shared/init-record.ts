@@ -7,7 +7,7 @@ import {
   type ServerOptions,
   type Storage,
 } from 'backtab/server';
-import { givenFolder, localFolder, type Folder } from './places.ts';
+import { givenFolder, localFolder, placeOf, type Folder, type Place } from './places.ts';
 import type { Source } from './scripts.ts';
 import { warnOnce } from './warnings.ts';
 
@@ -17,6 +17,9 @@ const HEADER = '# The scripts of the option init that have made this directory';
 
 /** Each start reads the scripts again, so a larger one counts only by its size, or from the web by its URL. */
 const LONGEST_COMPARED = 4 << 20;
+
+/** How long a download may take, in milliseconds. A start that has to record it waits for it. */
+const PATIENCE_MS = 5000;
 
 /** The other files of a folder, such as a README, do not run. */
 const SCRIPT = /\.(sql|dat)(\.gz|\.zst)?$/i;
@@ -34,15 +37,20 @@ async function lineOf(name: string, data: string | Uint8Array | Blob): Promise<s
   return `${Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('')} ${name}`;
 }
 
+/** A file of this machine is not read before its size is known. */
+function contentsOf(place: Place): Promise<Uint8Array | Blob> {
+  return place.isLocal ? process.getBuiltinModule('node:fs').openAsBlob(place.name) : place.read();
+}
+
 async function linesOfFolder(folder: Folder): Promise<string[]> {
   const lines = [];
   for (const path of folder.paths.filter((each) => SCRIPT.test(each)))
-    lines.push(await lineOf(path, await folder.at(path).read()));
+    lines.push(await lineOf(path, await contentsOf(folder.at(path))));
   return lines;
 }
 
 async function download(url: URL): Promise<string | Uint8Array> {
-  const response = await fetch(url);
+  const response = await fetch(url, { signal: AbortSignal.timeout(PATIENCE_MS) });
   if (!response.ok || response.body === null) throw new Error(`HTTP ${response.status}`);
   const [reader, parts] = [response.body.getReader(), new Array<Uint8Array<ArrayBuffer>>()];
   for (let size = 0; size <= LONGEST_COMPARED;) {
@@ -61,7 +69,7 @@ async function linesOf(source: Source, name: string): Promise<string[]> {
   if (!userFiles.isLocation(source)) return await linesOfFolder(givenFolder(source, name));
   const url = userFiles.locate(source);
   if (userFiles.isDirectory(url)) return await linesOfFolder(localFolder(url));
-  const data = isRemote(source) ? download(url) : userFiles.readWhole(url, 'check the path');
+  const data = isRemote(source) ? download(url) : contentsOf(placeOf(url));
   return [
     await lineOf(
       /^(data|blob):/.test(url.protocol) ? name : (url.pathname.split('/').at(-1) ?? name),

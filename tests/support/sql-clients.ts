@@ -39,8 +39,16 @@ export function testSqlClient(name: string, project: ServerProject, running: obj
   const server = running as Postgres.PostgresServer;
   const isPostgres = name.startsWith('postgres');
   const [SLEEP, SLEEPERS, HISTORY] = isPostgres
-    ? ['SELECT pg_sleep(600)', "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'", 'drizzle.__drizzle_migrations']
-    : ['SELECT SLEEP(600)', "SELECT 1 FROM information_schema.processlist WHERE state = 'User sleep'", '__drizzle_migrations'];
+    ? [
+        'SELECT pg_sleep(600)',
+        "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'",
+        'drizzle.__drizzle_migrations',
+      ]
+    : [
+        'SELECT SLEEP(600)',
+        "SELECT 1 FROM information_schema.processlist WHERE state = 'User sleep'",
+        '__drizzle_migrations',
+      ];
   const quoted = (table: string): string => (isPostgres ? `"${table}"` : `\`${table}\``);
   const numbers = async (sql = 'SELECT n FROM t', on = server) =>
     (await on.query<unknown[]>(sql, [], { rowMode: 'array' })).rows.flat();
@@ -55,8 +63,13 @@ export function testSqlClient(name: string, project: ServerProject, running: obj
     const { signal } = controller;
     const reason = new Error('mine');
     const outcomes = Promise.allSettled([
-      server.transaction((tx) => tx.query('INSERT INTO t VALUES (1)').then(() => tx.query(SLEEP)), { signal }),
-      server.transaction((tx) => tx.query('INSERT INTO t VALUES (2)').then(() => new Promise(() => undefined)), { signal }),
+      server.transaction((tx) => tx.query('INSERT INTO t VALUES (1)').then(() => tx.query(SLEEP)), {
+        signal,
+      }),
+      server.transaction(
+        (tx) => tx.query('INSERT INTO t VALUES (2)').then(() => new Promise(() => undefined)),
+        { signal },
+      ),
       server.query(SLEEP, [], { signal }),
       server.query('INSERT INTO t VALUES (3)', [], { signal }),
     ]);
@@ -69,10 +82,15 @@ export function testSqlClient(name: string, project: ServerProject, running: obj
     const holder = new AbortController();
     const holding = pool.query(SLEEP, [], holder).catch(String);
     const waiting = { signal: AbortSignal.timeout(1) };
-    await assert.rejects(pool.transaction(() => assert.fail(), waiting), { name: 'TimeoutError' });
+    await assert.rejects(
+      pool.transaction(() => assert.fail(), waiting),
+      { name: 'TimeoutError' },
+    );
     holder.abort();
-    assert.match(await holding as string, /AbortError/);
-    await assert.rejects(server.query(SLEEP, undefined, { signal: AbortSignal.timeout(200) }), { name: 'TimeoutError' });
+    assert.match((await holding) as string, /AbortError/);
+    await assert.rejects(server.query(SLEEP, undefined, { signal: AbortSignal.timeout(200) }), {
+      name: 'TimeoutError',
+    });
     assert.deepEqual(await numbers(), []);
     await pool.end();
   });
@@ -81,7 +99,9 @@ export function testSqlClient(name: string, project: ServerProject, running: obj
     const kept = [];
     for (let n = 0; n < 30; n++) {
       const controller = new AbortController();
-      const inserting = server.query(`INSERT INTO t VALUES (${n})`, [], { signal: controller.signal });
+      const inserting = server.query(`INSERT INTO t VALUES (${n})`, [], {
+        signal: controller.signal,
+      });
       const abort = () => controller.abort();
       if (n % 3 === 0) queueMicrotask(abort);
       else setImmediate(abort);
@@ -122,12 +142,20 @@ export function testSqlClient(name: string, project: ServerProject, running: obj
     const [BYTES, ID] = isPostgres
       ? ['SELECT $1::bytea AS v', "SELECT $1::jsonb->>'id' AS v"]
       : ['SELECT ? AS v', "SELECT JSON_VALUE(?, '$.id') AS v"];
-    for (const array of [Float32Array.of(0, 1, 2).subarray(1), BigInt64Array.of(1n), Int8Array.of(-1)]) {
+    for (const array of [
+      Float32Array.of(0, 1, 2).subarray(1),
+      BigInt64Array.of(1n),
+      Int8Array.of(-1),
+    ]) {
       const v = new Uint8Array(array.buffer, array.byteOffset);
       assert.deepEqual((await server.query(BYTES, [array])).rows, [{ v }]);
     }
-    assert.deepEqual((await server.query(ID, [{ id: 2n ** 53n + 1n }])).rows, [{ v: '9007199254740993' }]);
-    const result = await drizzle(server).execute(`SELECT ${isPostgres ? "bytea '\\x00ff'" : "X'00ff'"} AS v`);
+    assert.deepEqual((await server.query(ID, [{ id: 2n ** 53n + 1n }])).rows, [
+      { v: '9007199254740993' },
+    ]);
+    const result = await drizzle(server).execute(
+      `SELECT ${isPostgres ? "bytea '\\x00ff'" : "X'00ff'"} AS v`,
+    );
     const rows: unknown = isPostgres ? result.rows : (result as unknown as unknown[])[0];
     assert.deepEqual(rows, [{ v: Buffer.of(0, 255) }]);
   });
@@ -139,14 +167,21 @@ export function testSqlClient(name: string, project: ServerProject, running: obj
     const db = drizzle(server);
     const concurrently = (files: Record<string, string>) =>
       Promise.all([db, drizzle(server), db].map((each) => migrate(each, { files })));
+    await server.query('CREATE SCHEMA elsewhere; CREATE TABLE elsewhere.notes (n int)');
     await concurrently(folderOf(CREATE));
     await concurrently(folderOf(CREATE, UPDATE));
     await migrate(db, { files: folderOf(CREATE), baseline: '0000_step' });
-    await assert.rejects(migrate(db, { files: folderOf(CREATE, UPDATE, `${UPDATE};--> statement-breakpoint\nwrong`) }));
+    await assert.rejects(
+      migrate(db, { files: folderOf(CREATE, UPDATE, `${UPDATE};--> statement-breakpoint\nwrong`) }),
+      /wrong/,
+    );
     assert.deepEqual(await numbers('SELECT n FROM notes'), [2]);
     const hashes = [CREATE, UPDATE].map((text) => createHash('sha256').update(text).digest('hex'));
     assert.deepEqual(await numbers(`SELECT hash FROM ${HISTORY} ORDER BY id`), hashes);
-    await assert.rejects(migrate(db, { files: { './0000_step.sql': CREATE } }), /neither meta\/_journal/);
+    await assert.rejects(
+      migrate(db, { files: { './0000_step.sql': CREATE } }),
+      /neither meta\/_journal/,
+    );
     const lazy = { ...folderOf(CREATE), './drizzle/0000_step.sql': () => CREATE };
     await assert.rejects(migrate(db, { files: lazy }), /eager: true/);
   });
@@ -179,6 +214,9 @@ export function testSqlClient(name: string, project: ServerProject, running: obj
     await assert.rejects(start({ from: disk }), { code: 'ENOENT' });
     await disk.write('/file', 'x');
     await disk.close();
-    await assert.rejects(start({ from: disk }), { code: 'EINVAL', message: /has no data of this server/ });
+    await assert.rejects(start({ from: disk }), {
+      code: 'EINVAL',
+      message: /has no data of this server/,
+    });
   });
 }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { openDisk, setDiskDirectory } from 'backtab/node';
 import { ServerProject } from '../../../release/servers/packed.ts';
 import { shellIn } from '../../../tests/packages/databases/shell.ts';
 import { assumption } from '../../../tests/support/assumption.ts';
@@ -53,6 +54,19 @@ test('arguments are bytes in any form, and mistakes are named', async (t) => {
     ['"onReconnect"', () => subscribe('a', String, wrong({ onreconnect: String })), [0]],
     ['options', (value) => subscribe('a', String, value), [promise, 5]],
   ]);
+});
+
+test('a copy of a named disk has its data, and one without data is refused', async () => {
+  setDiskDirectory(join(project.directory, 'disks'));
+  const options = { config: { appendfilename: 'own.aof' } };
+  const first = await start({ ...options, disk: 'kept' });
+  await first.command('SET', 'k', 'v');
+  await first.stop();
+  for (let round = 0; round < 2; round++) {
+    await using copy = await start({ ...options, from: openDisk('kept') });
+    assert.equal(await copy.command('GETDEL', 'k'), 'v');
+  }
+  await assert.rejects(start({ from: openDisk('kept') }), { code: 'EINVAL' });
 });
 
 test('a blocking command holds up no other, and its loss has an unknown outcome', async () => {

@@ -36,8 +36,9 @@ const JOURNAL = /(?<=^|\/)meta\/_journal\.json$/;
 /** The layout of version 1, which has no journal. */
 const DATED = /(?:^|\/)((\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)[^/]*)\/migration\.sql$/;
 
-const FIRST_TABLE =
-  /\bcreate\s+table\s+(?:if\s+not\s+exists\s+)?(?:["`][^"`]+["`]\.)?["`]([^"`]+)/i;
+/** As drizzle-kit writes it. The groups are the schema and the name. */
+const CREATES_TABLE =
+  /\bcreate\s+table\s+(?:if\s+not\s+exists\s+)?(?:["`]([^"`]+)["`]\.)?["`]([^"`]+)/gi;
 
 async function textOf(files: MigrateOptions['files'], path: string): Promise<string> {
   const data = files[path];
@@ -106,22 +107,28 @@ export async function migrationsOf(
 /**
  * Applies the option `baseline`, and lets `run` migrate.
  *
- * @param hasTable - Whether the database has a table of that name.
+ * @param history - The schema of Drizzle's table, unless that is the current one.
+ * @param hasTable - Whether the database has a table, by default in the current schema.
  */
 export async function runMigrations(
   migrations: readonly Migration[],
   { baseline, migrationsTable = '__drizzle_migrations' }: MigrateOptions,
-  hasTable: (name: string) => Promise<boolean>,
+  history: string | undefined,
+  hasTable: (name: string, schema: string | undefined) => Promise<boolean>,
   run: (migrations: Migration[]) => Promise<unknown>,
 ): Promise<void> {
-  const [, first] = FIRST_TABLE.exec(migrations.flatMap(({ sql }) => sql).join('\n')) ?? [];
-  const isFromInit =
-    first !== undefined && (await hasTable(first)) && !(await hasTable(migrationsTable));
+  let found: string | undefined;
+  if (!(await hasTable(migrationsTable, history))) {
+    const statements = migrations.flatMap(({ sql }) => sql).join('\n');
+    for (const [, schema, name = ''] of statements.matchAll(CREATES_TABLE))
+      found ??= (await hasTable(name, schema)) ? name : undefined;
+  }
+  const isFromInit = found !== undefined;
   const last = isFromInit ? migrations.findIndex(({ name }) => name === baseline) : -1;
   // In MariaDB, a failed attempt would leave Drizzle's table, after which `baseline` could not tell.
   if (isFromInit && last < 0)
     throw new Error(
-      `the database has the table "${first}" but no record of migrations; if init has made it, name its last migration in the option baseline`,
+      `the database has the table "${found}" but no record of migrations; if init has made it, name its last migration in the option baseline`,
     );
   await run(migrations.map((each, index) => (index <= last ? { ...each, sql: [] } : each)));
 }

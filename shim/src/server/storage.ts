@@ -105,6 +105,13 @@ export class Storage {
     if (this.isInMemory('/')) this.simulate();
   }
 
+  /** Refuses a copy of a named disk whose server would start empty, as if its data were lost. @hidden */
+  noteMissingData(directory: string): void {
+    if (!this.isCopyOfNamedDisk) return;
+    const message = `the disk in the option from has no data of this server in ${directory}; check its name, and give the options of the server that has used it`;
+    throw Object.assign(new Error(message), { code: 'EINVAL' });
+  }
+
   /** Whether the server can write to a directory of this machine. */
   get hasHostDirectory(): boolean {
     return this.#mounts.some((mount) => mount.directory !== undefined && isPersistent(mount));
@@ -249,11 +256,7 @@ export class Storage {
     from: string,
     to: string,
   ): Promise<void> {
-    // An empty server would pass for one that has lost its data.
-    if (this.isCopyOfNamedDisk) {
-      const message = `the disk in the option from has no data of this server in ${to}; check its name, and give the options of the server that has used it`;
-      throw Object.assign(new Error(message), { code: 'EINVAL' });
-    }
+    this.noteMissingData(to);
     const source = Promise.resolve(isUrl(prepared) ? await packagedDisk(prepared) : prepared);
     // A start that has timed out does not wait for it.
     source.catch(() => undefined);

@@ -1,8 +1,8 @@
 /** Tells a takeover that has failed for want of its web host from one that would fail again. */
+import { summaryOf } from '../common/errors.ts';
 import { abortable } from '../host/abortable.ts';
 import { sleep, type Clock } from '../host/clock.ts';
 import { urlInError } from '../hosting.ts';
-import { messageOf } from '../thrown.ts';
 
 /** How often an unreachable host is tried, and how long it may take to answer, in milliseconds. */
 const RETRY_MS = 1000;
@@ -18,7 +18,8 @@ export class Outage {
 
   /** Resolves to undefined unless the error names a file whose host is unreachable. */
   static async behind(error: unknown): Promise<Outage | undefined> {
-    const url = urlInError(messageOf(error)).replace(/[:;,]$/, '');
+    // The program's own output may have links to anywhere.
+    const url = urlInError(summaryOf(error)).replace(/[:;,]$/, '');
     return url === '' || (await isReachable(url)) ? undefined : new Outage(url);
   }
 
