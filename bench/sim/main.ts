@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sim from '../../shim/src/sim/index.ts';
+import { buildRace } from '../../tests/sim/races/build.ts';
 import { root } from '../../tests/support/tool.ts';
 import { buildTargets } from '../support/build.ts';
 import { output } from '../support/report.ts';
@@ -44,15 +45,22 @@ function raftd(writesPerSecond: number): Sim.SimulationOptions {
   };
 }
 
+/** Reports what the process has used, at its exit. */
+const METER = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`;
+
 /** Searches with the command. Its start is included. */
-function seedsPerSecond(seeds: number, ...args: string[]): number {
+function measure(seeds: number, ...args: string[]): { seedsPerSecond: number; peakMib: number } {
   const command = [join(root, 'backtab'), 'sim', ...args, '--jobs', '1', '--seeds', String(seeds)];
-  const timed = ['-c', 'TIMEFORMAT="%U %S"; time "$@"', '-', process.execPath, ...command];
-  const env = { ...process.env, LC_ALL: 'C' };
-  const { status, stdout, stderr } = spawnSync('bash', timed, { encoding: 'utf8', env });
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', METER, ...command], {
+    encoding: 'utf8',
+  });
   assert.equal(status, 0, stdout + stderr);
-  const [user = NaN, system = NaN] = stderr.trim().split(/\s/).slice(-2).map(Number);
-  return seeds / (user + system);
+  // cast: the meter has written the last line.
+  const used = JSON.parse(stderr.trim().split('\n').at(-1) ?? '') as NodeJS.ResourceUsage;
+  return {
+    seedsPerSecond: (1e6 * seeds) / (used.userCPUTime + used.systemCPUTime),
+    peakMib: used.maxRSS / 1024,
+  };
 }
 
 /** Searches with the API, after one seed that warms the engine up. */
@@ -78,8 +86,12 @@ const row = (what: string, unit: Unit, value: number): Row => ({
   ...{ table: 'simulator', where: 'Node.js' },
   ...{ what, unit, value },
 });
-const search = (what: string, ...args: Parameters<typeof seedsPerSecond>): Row =>
-  row(what, 'seeds/s', seedsPerSecond(...args));
+const search = (what: string, ...args: Parameters<typeof measure>): Row =>
+  row(what, 'seeds/s', measure(...args).seedsPerSecond);
+
+const heap = join(output, 'sim-heap.wasm');
+writeFileSync(heap, await buildRace('heap.c', '-O1'));
+const large = measure(20, heap, '128', '--faults', 'kill,power');
 
 report(
   search('A program that prints a line', 800, program, 'clocks'),
@@ -93,6 +105,8 @@ report(
     'kill',
   ),
   search('A TCP client and server, with `network`', 400, cluster, '--faults', 'network'),
+  row('A heap of 128 MiB, with `kill` and `power`', 'seeds/s', large.seedsPerSecond),
+  row('Peak memory of 20 seeds with that heap', 'MiB', large.peakMib),
   row('Three raftd nodes, idle', 'virtual s/s', await timesRealTime(raftd(0))),
   row('Three raftd nodes, 10 writes a second', 'virtual s/s', await timesRealTime(raftd(10))),
 );

@@ -78,6 +78,7 @@ export { formatDuration } from './sim/duration.ts';
 export { isSkipped, type Expectation } from './sim/expectation.ts';
 export { isFailureFile } from './sim/failure-file.ts';
 export { REPORT_WIDTH, wrap } from './sim/layout.ts';
+export { fittingJobs } from './sim/memory.ts';
 export type { Life, Model } from './sim/model.ts';
 export { replayCrashes, type DiskStates, type RecordedCrash } from './sim/native/crashes.ts';
 export type { Landmark } from './sim/native/landmarks.ts';

@@ -9,6 +9,7 @@ import { findLldb } from '../../cli/src/sim/debug/lldb.ts';
 import { scratch, start, startInTerminal } from '../../cli/tests/built-tool.ts';
 import { longOnly, variants } from '../support/settings.ts';
 import { at, build, converse, type Exchange } from './debugged/lldb.ts';
+import { buildRace } from './races/build.ts';
 
 const [PLAIN, REWRITTEN] = ['-g -O0', '-g -O0 -fsimulation -DFORKS'];
 const SEED = ['--seed', '1'];
@@ -292,4 +293,27 @@ test('a program in another folder has the same hash', longOnly, async () => {
   mkdirSync(join(scratch, 'elsewhere'));
   copyFileSync(program, moved);
   assert.equal(await hashOf([moved, 'pass', ...SEED]), await hashOf([program, 'pass', ...SEED]));
+});
+
+test("--debug follows the server that a workload's verdict names", longOnly, async () => {
+  const [program, cluster, saved] = ['store.wasm', 'pair.json', 'stale.json'].map((name) =>
+    join(scratch, name),
+  );
+  writeFileSync(program!, await buildRace('http-store.c', '-g'));
+  const nodes = [
+    { name: 'n1', program },
+    { name: 'n2', program, args: ['stale follower'] },
+  ];
+  writeFileSync(cluster!, JSON.stringify({ nodes }));
+  const { out } = await start([
+    'sim',
+    cluster!,
+    '--workload=http/kv#writes=20',
+    '--seeds=1',
+    '--faults=none',
+    '--save',
+    saved!,
+  ]).result;
+  assert.match(out, /n2 {2}a read returns no value.*Add --debug/s);
+  assert.match(converse([saved!], 1, [['continue'], ['continue']]), /debugging n2/);
 });

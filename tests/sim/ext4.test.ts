@@ -23,12 +23,12 @@ const simulate = (name: string, more: Partial<SimulationOptions> = {}, twin = 'b
   });
 
 for (const [calls, expected] of Object.entries({
-  truncate: ['', 'new', 'old'],
-  'truncate commit': ['new'],
-  'unclosed commit': ['', 'new'],
-  'unlink truncate commit': ['', 'new'],
-  rename: ['new', 'old'],
-  'unlink rename commit': ['', 'new'],
+  truncate: ['', '___', 'new', 'old'],
+  'truncate commit': ['___', 'new'],
+  'unclosed commit': ['', '___', 'new'],
+  'unlink truncate commit': ['', '___', 'new'],
+  rename: ['___', 'new', 'old'],
+  'unlink rename commit': ['', '___', 'new'],
   append: ['old', 'old___', 'oldnew'],
   'fallocate commit': ['old__'],
   'unlink fsync': ['none'],
@@ -44,7 +44,7 @@ for (const [calls, expected] of Object.entries({
     };
     const sim = await simulation({ nodes: [node], fileSystem: 'ext4' });
     const states = new Set<string>();
-    for (let seed = 1; seed <= 40; seed++) {
+    for (let seed = 1; seed <= 120; seed++) {
       let state = '';
       const { failure } = await sim.run(seed, {
         onevent: ({ type, bytes }) => {
@@ -73,13 +73,30 @@ test('a failure that also happens on ext4 comes with a run that replays', async 
   assert.equal(replay.hash, finding.ext4.run.hash);
 });
 
+test('a rename without a sync of the file leaves zeros on ext4', async () => {
+  const { finding: onExt4 } = await (
+    await simulate('missing-file-sync', { fileSystem: 'ext4' })
+  ).search();
+  assert.match(formatReport(onExt4 ?? assert.fail()), /read as zeros \[rule ext4-unwritten\]/);
+});
+
 test('a verdict without a failure says what was tried', longOnly, async () => {
   const { finding } = await (await simulate('missing-file-sync')).search();
   assert.equal(finding?.ext4?.verdict, 'not-found');
   assert.match(
     formatReport(finding),
-    /did not happen under ext4's rules in \d+ runs.*\n.*not prove.*\n.*dioread_nolock/,
+    /did not happen under ext4's rules in \d+ runs.*\n.*not prove/,
   );
+});
+
+test('only a program that writes directly gets the caveat on that', async () => {
+  const direct = await buildRace('direct.c', '-O1');
+  for (const way of ['plain', 'open', 'fcntl', 'range']) {
+    const sim = await simulation({ nodes: [{ program: direct, args: [way] }], faults: ['power'] });
+    const report = formatReport((await sim.search()).finding ?? assert.fail(way));
+    assert.match(report, /also happens under ext4/);
+    assert.equal(report.includes('uses O_DIRECT or sync_file_range'), way !== 'plain', report);
+  }
 });
 
 test('ext4 keeps the name of a synced file', longOnly, async () => {
@@ -98,7 +115,7 @@ for (const name of ['missing-checksum', 'missing-barrier', 'dsync-of-header', 'm
   test(`ext4 exposes ${name}, and its twin passes`, longOnly, async () => {
     const { finding } = await (await simulate(name, { fileSystem: 'ext4' })).search({ seeds: 300 });
     assert(finding?.isReplayable);
-    assert.match(formatReport(finding), /\[rule ext4-.*which this run has used.*ignore O_DIRECT/s);
+    assert.match(formatReport(finding), /\[rule ext4-.*which this run has used/s);
     const twin = await simulate(
       name,
       { fileSystem: 'ext4', faults: ['kill', 'power', 'disk'] },

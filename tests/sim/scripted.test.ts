@@ -95,6 +95,21 @@ test('threads, processes and nodes share one history', async () => {
   assert.match((await reading('xxxxx')).failure?.message ?? '', /^the history is not linearizable/);
 });
 
+test('a verdict gives the client and the times of each operation', async () => {
+  const lines = [
+    'invoke ann put k v\ninvoke cy put k w\nok ann\n',
+    'sleep',
+    '7',
+    'invoke bob get k\nok bob nil\n',
+  ];
+  const { message = '' } = (await run([client(...lines)])).failure ?? {};
+  assert.match(message, /null \(bob on client, from 7\.0\d+ s to 7\.0\d+ s\)/);
+  assert.match(
+    message,
+    /\(ann on client, from 0\.0\d+ s to .*\(cy on client, from 0\.0\d+ s, no reply\)/s,
+  );
+});
+
 test('values are equal if their bytes are', async () => {
   for (const [written, read, isEqual] of [
     ['à😀😀😀', String.raw`"\xc3\xa0\ud83d\ude00\u{1f600}\U0001f600"`, true],

@@ -20,7 +20,11 @@ const program = await buildRace('http-store.c', '-O1');
 const stores = (...traits: string[]) =>
   traits.map((each, index) => ({ name: `n${index + 1}`, program, args: [each] }));
 
-async function check(traits: string[], faults: FaultFamily[] = [], workload = 'http/kv/{key}') {
+async function check(
+  traits: string[],
+  faults: FaultFamily[] = [],
+  workload = 'http/kv/{key}#writes=60',
+) {
   const sim = await simulation({ nodes: stores(...traits), faults, workload });
   return await sim.check({ seeds: faults.length > 0 ? 10 : 1, jobs: 1 });
 }
@@ -39,7 +43,7 @@ test('examples/kv and raftd pass under all faults', async () => {
   const kv = { program: join(root, 'build/wasm/examples/kv/kv-server.wasm') };
   for (const nodes of [[kv], cluster({}).nodes]) {
     await (
-      await simulation({ nodes, faults: faultFamilies, workload: 'redis' })
+      await simulation({ nodes, faults: faultFamilies, workload: 'redis#writes=80' })
     ).check({ seeds: 10 });
   }
 });
@@ -52,6 +56,47 @@ test('a lost write is shown with the read that misses it', () =>
 
 test('a loss is found although only the end of the stream ends the replies', () =>
   assert.rejects(check(['unsynced unframed nil'], ['power']), /has lost a write/));
+
+const search = async (traits: string, faults: FaultFamily[], workload = 'http/kv/{key}') =>
+  await (await simulation({ nodes: stores(traits), faults, workload })).check({ jobs: 1 });
+
+test('a recovery that serves unsynced data is found', () =>
+  assert.rejects(
+    search('hasty', ['kill', 'power']),
+    /not linearizable.*killed.*workload injected.*power loss/s,
+  ));
+
+test('a loss in a compaction after 100 writes is found', () =>
+  assert.rejects(search('compacting', ['kill']), /sim1 has lost a write/));
+
+test('seeds vary the number of writes, unless the workload sets it', async () => {
+  const countsOf = async (workload: string, seeds: number): Promise<number[]> => {
+    const sim = await simulation({ nodes: stores(''), faults: [], workload });
+    const counts = new Array<number>(seeds).fill(0);
+    for (const seed of counts.keys()) {
+      await sim.run(seed, {
+        onevent: ({ text }) => void (counts[seed]! += Number(text.startsWith('rename '))),
+      });
+    }
+    // Writes that are in flight at the end add a few.
+    return [...new Set(counts.map((count) => count - (count % 10)))].sort((a, b) => a - b);
+  };
+  assert.deepEqual((await countsOf('http/kv', 12)).slice(0, 3), [20, 60, 200]);
+  assert.deepEqual(await countsOf('http/kv#writes=130', 3), [130]);
+  for (const workload of ['redis#writes=0', 'redis#writes=100001', 'http/kv#500'])
+    await assert.rejects(check([''], [], workload), /end it like #writes=5000/);
+});
+
+test('a search says if the time was too short for its writes', async () => {
+  const options = { nodes: stores(''), workload: 'http/kv#writes=5000', timeLimitMs: 8000 };
+  const { untested } = await (await simulation(options)).check({ seeds: 1 });
+  assert.match(untested.join(), /5000 writes: the store took fewer/);
+});
+
+test('a server without clients gets the advice to add a workload', async () => {
+  const sim = await simulation({ nodes: stores('') });
+  await assert.rejects(sim.check({ seeds: 1 }), /deadlock.*has no workload.*--workload redis/s);
+});
 
 test('values in an unknown form are no finding', () =>
   assert.rejects(check(['html']), /nothing was tested: a read returns "<p>1/));

@@ -1,6 +1,5 @@
 /** `backtab sim`: searches seeds on all cores, or replays one. */
 import { writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import {
   formatRemarks,
@@ -20,6 +19,7 @@ import {
   counted,
   defaultFaults,
   faultKindsOf,
+  fittingJobs,
   formatDuration,
   hasFailed,
   investigate,
@@ -169,6 +169,7 @@ class SimCommand {
   #failureFile: string | undefined;
   readonly #progress = new Progress(process.stderr);
   readonly #began = performance.now();
+  readonly #bytesAtStart = process.memoryUsage.rss();
   #shownAt = this.#began;
 
   constructor(
@@ -195,9 +196,15 @@ class SimCommand {
   }
 
   async #searchVisibly(): Promise<SearchResult> {
-    const { jobs = availableParallelism(), timeBudget } = this.#options;
+    const { jobs, timeBudget } = this.#options;
     const [first, last] = this.#seeds();
-    const threads = Math.min(jobs, last - first + 1);
+    const probe = async (): Promise<number> => {
+      // Only the pilot runs, which the thread needs anyway.
+      await this.#pool.run({ seed: first, stopAt: 0, isQuick: true });
+      return this.#bytesAtStart;
+    };
+    const count = last - first + 1;
+    const threads = jobs === undefined ? await fittingJobs(count, probe) : Math.min(jobs, count);
     await this.#pool.prepare(threads);
     const families = this.#simulation.faults ?? defaultFaults;
     const hint = this.#options.faults ? '' : ' (--faults adds more)';
@@ -442,13 +449,18 @@ class SimCommand {
     await this.#print([
       ...this.#reportLines(finding),
       // Only its runner can start a test in the same way.
-      ...(this.#test || isOfFile ? [] : ['Replay the seed:', ...this.#replayCommand(seed)]),
+      ...(this.#test || isOfFile
+        ? []
+        : [
+            `Replay the seed${saved === undefined ? ' (add --debug to step through it)' : ''}:`,
+            ...this.#replayCommand(seed),
+          ]),
       ...(saved === undefined
         ? []
         : [
             'Replay the shrunk run, from a file that has all it needs:',
             ...commandLines(['backtab', 'sim', saved]),
-            ...(hasCrashes ? ['Add --crashes DIR to repeat its crashes on Linux.'] : []),
+            `Add --debug to step through it${hasCrashes ? ', or --crashes DIR to repeat its crashes on Linux' : ' in LLDB'}.`,
           ]),
       '',
     ]);

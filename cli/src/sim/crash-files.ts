@@ -66,6 +66,7 @@ async function writeCrash(crash: RecordedCrash, folder: string): Promise<string>
 
 function inWords({ call, name, count }: Landmark): string {
   if (call === 'write') return `writing ${counted(count, 'byte')} to ${name}`;
+  if (call === 'truncate') return `giving ${name} a size of ${counted(count, 'byte')}`;
   if (call === 'store') return 'stores to a mapping (which strace cannot see)';
   return `${call} #${count}${name && ` of ${name}`}`;
 }

@@ -153,7 +153,7 @@ export function simCommand(ended: Ended): Command {
     .addOption(
       new Option(
         '--workload <redis|http|module>',
-        'add clients that check a key-value store, as in redis:7000 or http:8080/kv/{key}, or those of a JavaScript module',
+        'add clients that check a key-value store, as in redis:7000, redis#writes=5000 or http:8080/kv/{key}, or those of a JavaScript module',
       ).conflicts('test'),
     )
     .helpOption('-h, --help', 'show this help')
@@ -248,7 +248,13 @@ export function simCommand(ended: Ended): Command {
         parseFileSystem,
       ),
     )
-    .addOption(parsed('--jobs <count>', 'use this many threads (default: all cores)', parseJobs))
+    .addOption(
+      parsed(
+        '--jobs <count>',
+        'use this many threads (default: as cores and memory allow)',
+        parseJobs,
+      ),
+    )
     .addOption(
       parsed(
         '--processors <count>',

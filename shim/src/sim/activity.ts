@@ -38,6 +38,11 @@ export class Activity {
     this.#isAnswered = !ERROR_REPLY.test(head) && (isHttp || !this.#refusing.has(from));
   }
 
+  /** Whether a program has listened on a TCP port. */
+  hasServer(): boolean {
+    return this.#has('hasListened');
+  }
+
   /** The signs that the run has tested nothing, in words. */
   signsOfEmptiness(): string[] {
     const run = this.#run;

@@ -110,7 +110,7 @@ export interface Life {
   /** Present in a run that finds out which files a test needs. */
   readonly onDemand?: OnDemand | undefined;
   /** Told of each `fsync`, and each change of a name or of a named file. {@link Model.start} may set it. */
-  ondiskcall?: (call: string, paths?: readonly string[], bytes?: Uint8Array) => void;
+  ondiskcall?: (call: string, paths?: readonly string[], bytesOrSize?: Uint8Array | number) => void;
 }
 
 /** One run of one seed. */

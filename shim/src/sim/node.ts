@@ -22,6 +22,7 @@ import { Transcript } from './evidence/transcript.ts';
 import { whyUnmet } from './expectation.ts';
 import { CHANGE_OF_PEER } from './fault-storm.ts';
 import { Machine } from './machine.ts';
+import { freeEndedPrograms } from './memory.ts';
 import type { FaultPoint, Life, SimDisk } from './model.ts';
 import type { Random } from './random.ts';
 import { Restarter } from './restarts.ts';
@@ -60,6 +61,8 @@ interface Current {
   /** A program can crash only while it runs. */
   state: 'starting' | 'running' | 'exited' | 'crashed';
   readonly evidence: Evidence;
+  /** What waits for its stacks. Undefined once they are unwound. */
+  onunwound: (() => void)[] | undefined;
 }
 
 /** A machine that runs a program, and restarts it on the same disks after a crash. */
@@ -127,6 +130,11 @@ export class ProgramNode extends Machine {
   /** The changes to its disks that a power loss could undo now, in words. */
   get unsynced(): string[] {
     return [...this.#disks.values()].flatMap((disk) => disk.unsynced());
+  }
+
+  /** How often it has started. */
+  get lives(): number {
+    return this.#lives;
   }
 
   /** Whether its program has begun and not ended. */
@@ -288,17 +296,25 @@ export class ProgramNode extends Machine {
     ];
   }
 
-  /** Returns what says, once the run is over, where the program is now. */
-  position(): () => string {
+  /**
+   * Finds out where the program is now. The text is there at the end of the current life, which unwinds
+   * its stacks. From then on, nothing keeps the life's memory.
+   */
+  position(): { readonly text: string } {
     const [error, current] = [new Error('a fault'), this.#current];
     const goroutines = current?.evidence.go?.position() ?? [];
-    return () => {
+    const position = { text: '' };
+    const describe = (): void => {
       const isInGo = error.stack?.includes('.enterKernel') === true;
       const running = isInGo ? [] : this.#resolve([{ error, thread: undefined }]);
       // A crash between two steps finds all threads waiting.
       const waiting = (): ThreadStack[] => this.#resolve(current?.evidence.stacks() ?? []);
-      return formatFaultStacks(running.length > 0 ? running : [...goroutines, ...waiting()]);
+      position.text = formatFaultStacks(
+        running.length > 0 ? running : [...goroutines, ...waiting()],
+      );
     };
+    if (current?.onunwound?.push(describe) === undefined) describe();
+    return position;
   }
 
   /** What its program has written to `stdout` and not flushed. */
@@ -357,6 +373,7 @@ export class ProgramNode extends Machine {
       isObserved: this.run.isObserved,
       isOver: () => this.run.isOver,
       instantiated: (exports) => {
+        freeEndedPrograms();
         for (const model of this.run.models) model.instantiated?.(life, exports);
         this.run.profiles.watch(exports, end.signal);
         listenToSanitizers(exports, {
@@ -391,12 +408,14 @@ export class ProgramNode extends Machine {
       onDemand: this.#onDemand,
     };
     life.host.observer = evidence;
-    const current: Current = { life, end, evidence, state: 'starting' };
+    const current: Current = { life, end, evidence, state: 'starting', onunwound: [] };
     this.#current = current;
     for (const model of this.run.models) model.start?.(life);
     current.running = startNode(host, () => this.#parts(current));
     void current.running.ended.then(({ outcome }) => {
       end.abort(endOfLife);
+      for (const callback of current.onunwound ?? []) callback();
+      current.onunwound = undefined;
       // After an exit, it is an injected error in the last write-back.
       if (outcome.reason !== 'error' || current.state === 'exited') return;
       this.run.abort(new SimulationError(`the node "${this.name}" cannot run: ${outcome.message}`));

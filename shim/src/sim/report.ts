@@ -7,6 +7,7 @@ import { excerpt } from './excerpt.ts';
 import { incidentSections, restartRemarks, timedList } from './incidents.ts';
 import { fit, wrap, type Section } from './layout.ts';
 import { isLibraryFrame } from './library-frames.ts';
+import { lostInShrinking } from './likeness.ts';
 import {
   rankAll,
   rankExpectation,
@@ -92,6 +93,7 @@ function detailsOf(finding: Finding): Section[] {
     ...exceptionSections(failure).map((text) => ({ text, weight: 1, rank: rankStack })),
     ...stackSections(failure),
     ...outputs,
+    ...originalSections(finding),
     ...shrinkingSections(finding).map(essential),
   ];
 }
@@ -104,6 +106,14 @@ function headlineSections(headline: string): Section[] {
   return headline
     .split('\n\n')
     .map((text, index) => ({ text, weight: index < 4 ? 2 : 2 / index, rank: rankStack }));
+}
+
+/** The same status and the same last line can still end two different failures. */
+function originalSections({ original, shrunk }: Finding): Section[] {
+  const lines = lostInShrinking(original.failure, shrunk.failure).map((line) => `    ${line}`);
+  if (lines.length === 0) return [];
+  const heading = `Before shrinking, seed ${original.seed} ended differently, which may be another failure:`;
+  return [essential([heading, ...lines].join('\n'))];
 }
 
 function shrinkingSections({ isReplayable, isCutShort }: Finding): string[] {

@@ -81,6 +81,8 @@ export interface Failure {
     /** Whether the program has handled it. */
     readonly isCaught: boolean;
   };
+  /** Whether a replay under ext4's rules has seen `O_DIRECT` or `sync_file_range`. @internal */
+  readonly writesDirectly?: boolean;
 }
 
 /** A child process that has trapped, or has died of a signal such as SIGABRT or SIGSEGV. */

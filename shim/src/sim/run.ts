@@ -13,7 +13,7 @@ import { Hash } from './hash.ts';
 import { Loop } from './loop.ts';
 import { Machine } from './machine.ts';
 import type { FaultFamily } from './fault-families.ts';
-import type { Injection, Model, SimNode, SimRun } from './model.ts';
+import type { EventCount, Injection, Model, SimNode, SimRun } from './model.ts';
 import { models } from './models.ts';
 import { SimNetwork } from './network/network.ts';
 import { ProgramNode } from './node.ts';
@@ -49,6 +49,9 @@ const STACK_FRAMES = 100;
 
 /** The model of `threads` gives its faults their own positions. */
 const familiesWithStacks: readonly FaultFamily[] = ['kill', 'power', 'disk'];
+
+/** The lines of a trace that ask Linux to write data before any sync. */
+const DIRECT_WRITE = /^(\[.*?\] )?(sync_file_range\(|(open|fcntl)\w*\(.*\bO_DIRECT\b)/;
 
 type Verdict = Pick<Failure, 'kind' | 'message' | 'cause' | 'hint'> & { readonly node?: SimNode };
 
@@ -93,6 +96,8 @@ export class Run implements SimRun, ScheduleOwner {
   isOver = false;
   /** The CPU time that the watchdog has measured. */
   cpuMs = 0;
+  /** Set in the pilot by a workload that ends earlier in some seeds: the events up to that end. */
+  censusFor: ((seed: number) => readonly EventCount[] | undefined) | undefined;
   readonly #context: RunContext;
   readonly #options: RunOptions;
   #hash = new Hash();
@@ -121,6 +126,7 @@ export class Run implements SimRun, ScheduleOwner {
   #cpuAtIdleMs = 0;
   /** When the last timer is due that was set when the nodes had fallen silent. */
   #lastChanceMs = 0;
+  #writesDirectly = false;
   #failure: Verdict | undefined;
   #error: Error | undefined;
 
@@ -233,8 +239,14 @@ export class Run implements SimRun, ScheduleOwner {
 
   /** What shows the system calls of a node, if they are wanted. */
   traceOf(node: Machine): Trace | undefined {
-    const packages = this.#options.trace;
-    const write = (text: string): void => this.#show(node, { type: 'syscall', text });
+    const { trace, faults } = this.#options;
+    // The kernel tells the disk nothing of direct writes, and a verdict on ext4 has to know of them.
+    const isJudged = this.isObserved && faults !== undefined && this.fileSystem !== 'strict';
+    const packages = trace ?? (isJudged ? ['syscalls'] : undefined);
+    const write = (text: string): void => {
+      this.#writesDirectly ||= isJudged && DIRECT_WRITE.test(text);
+      if (trace) this.#show(node, { type: 'syscall', text });
+    };
     // Timers would add steps, so a call is shown only when it returns.
     const clock = { now: () => this.loop.now, after: () => () => undefined };
     return packages && { packages, clock, write };
@@ -256,7 +268,7 @@ export class Run implements SimRun, ScheduleOwner {
   #locate(fault: Fault): void {
     const position = this.nodes.find(({ name }) => name === fault.node)?.position();
     this.#faultStacks.push(() => {
-      const detail = [fault.detail, position?.()].filter(Boolean).join('\n');
+      const detail = [fault.detail, position?.text].filter(Boolean).join('\n');
       if (detail !== '') Object.assign(fault, { detail });
     });
   }
@@ -382,7 +394,13 @@ export class Run implements SimRun, ScheduleOwner {
     }
     if (this.#isDeadlocked(due)) {
       const message = 'deadlock: every node waits, and no timer or message is left to wake one';
-      this.failWith('deadlock', undefined, message + this.#waiting());
+      this.failWith(
+        'deadlock',
+        undefined,
+        message + this.#waiting(),
+        undefined,
+        this.#clientHint(true),
+      );
     } else if (time > loop.limitMs && !this.#hasOvertime()) {
       this.#failAtLimit(this.#waiting());
     } else if (this.cpuMs - this.#cpuAtIdleMs > this.#context.livelockMs) {
@@ -406,7 +424,15 @@ export class Run implements SimRun, ScheduleOwner {
     const limit = formatDuration(this.loop.limitMs);
     const origin = this.setup.timeLimitMs === undefined ? ' (the default time limit)' : '';
     const message = `the run did not end within ${limit} of virtual time${origin}${detail}`;
-    this.failWith('time-limit', undefined, message);
+    this.failWith('time-limit', undefined, message, undefined, this.#clientHint(false));
+  }
+
+  #clientHint(isDeadlock: boolean): string | undefined {
+    if (this.setup.workload !== undefined || this.nodes.some(({ isWorkload }) => isWorkload))
+      return undefined;
+    return isDeadlock || this.activity.hasServer()
+      ? 'This run has no workload. If its servers wait for clients, add --workload redis, http or a module (API: workload), or a node with "workload": true.'
+      : undefined;
   }
 
   /** Whether nothing has happened for long, and only the network stacks' own timers are left. */
@@ -497,7 +523,8 @@ export class Run implements SimRun, ScheduleOwner {
     const buffers = this.nodes.map((each) => [each.name, each.unflushed()] as const);
     const unflushed = Object.fromEntries(buffers.filter(([, text]) => text !== ''));
     const exception = node && involved[0]?.exceptionOf(described);
-    return { ...described, unflushed, ...(exception && { exception }) };
+    const direct = this.#writesDirectly && { writesDirectly: true };
+    return { ...described, unflushed, ...(exception && { exception }), ...direct };
   }
 
   /** Lets the caller read the disks. No step runs meanwhile. */

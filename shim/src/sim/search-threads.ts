@@ -1,6 +1,7 @@
 /** Spreads the search of the API over the cores, in Node.js. */
 import type { Worker } from 'node:worker_threads';
 import { SimulationError } from './error.ts';
+import { collect, fittingJobs } from './memory.ts';
 import type { SimulationOptions } from './options.ts';
 import type { RunResult } from './result.ts';
 import { search, type Runner, type SearchOptions, type SearchResult } from './search.ts';
@@ -27,7 +28,7 @@ export async function searchInThreads(
   setup: Setup,
   options: SearchOptions,
 ): Promise<SearchResult> {
-  const jobs = countJobs(given, options);
+  const jobs = await countJobs(own, given, options);
   const workers: Worker[] = [];
   const start = (): Runner => {
     const threads = process.getBuiltinModule('node:worker_threads');
@@ -54,7 +55,11 @@ export async function searchInThreads(
   }
 }
 
-function countJobs({ workload }: SimulationOptions, { jobs }: SearchOptions): number {
+async function countJobs(
+  own: Runner,
+  { workload }: SimulationOptions,
+  { jobs, seeds = Infinity }: SearchOptions,
+): Promise<number> {
   if (jobs !== undefined && !(Number.isInteger(jobs) && jobs > 0)) {
     throw new TypeError(`jobs is a positive integer, and ${jobs} is none`);
   }
@@ -66,7 +71,13 @@ function countJobs({ workload }: SimulationOptions, { jobs }: SearchOptions): nu
   }
   if (library === undefined || typeof process !== 'object' || Reflect.has(process, 'permission'))
     return 1;
-  return jobs ?? (workload ? process.getBuiltinModule('node:os').availableParallelism() : 1);
+  if (jobs !== undefined || !workload) return jobs ?? 1;
+  const count = Array.isArray(seeds) ? seeds[1] - seeds[0] + 1 : Number(seeds);
+  return await fittingJobs(count >= 1 ? count : 1, async () => {
+    const before = collect();
+    await own({ seed: 0, faults: [], isQuick: true });
+    return before;
+  });
 }
 
 function runnerOf(worker: Worker): Runner {

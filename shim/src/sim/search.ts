@@ -21,6 +21,8 @@ export interface RunRequest {
   readonly faults?: readonly FaultPlace[] | undefined;
   /** Replaces the simulation's `fileSystem`. */
   readonly fileSystem?: SimFileSystem | undefined;
+  /** Ends the run after this step. */
+  readonly stopAt?: number;
   /** Whether stacks can be left out. */
   readonly isQuick: boolean;
 }
@@ -68,8 +70,8 @@ export interface SearchOptions {
   /** Whether to run all seeds, also after one has failed. */
   readonly keepGoing?: boolean | undefined;
   /**
-   * How many threads run seeds, in Node.js. The default is all cores if the workload is a module or
-   * built in, and otherwise 1. A workload that is a function needs 1.
+   * How many threads run seeds, in Node.js. If the workload is a module or built in, the default is
+   * as many as the cores and the memory allow, and otherwise 1. A workload that is a function needs 1.
    */
   readonly jobs?: number | undefined;
   /** Called after each run. */

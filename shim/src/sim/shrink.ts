@@ -1,13 +1,8 @@
 /** Finds the fewest faults with which a seed fails in the same way. */
 import { realHost } from './engine.ts';
+import { isSameFailure } from './likeness.ts';
 import { Random } from './random.ts';
-import {
-  hasFailed,
-  type FailedRun,
-  type Failure,
-  type FaultPlace,
-  type RunResult,
-} from './result.ts';
+import { hasFailed, type FailedRun, type FaultPlace, type RunResult } from './result.ts';
 
 /** The real time after which shrinking starts no more runs by default, in milliseconds. */
 const LONGEST_SHRINKING_MS = 60_000;
@@ -102,16 +97,9 @@ class Shrinker {
     if (this.isCutShort) return false;
     this.#tried.add(key);
     const result = await this.#trial(faults);
-    if (!hasFailed(result) || signatureOf(result.failure) !== signatureOf(failure)) return false;
+    if (!hasFailed(result) || !isSameFailure(result.failure, failure)) return false;
     // Its list can be shorter still, if some of the events no longer happen.
     this.best = result;
     return true;
   }
-}
-
-/** What makes two failures the same. Numbers in a message may be the values that an assertion saw. */
-export function signatureOf({ kind, node, message, cause = message }: Failure): string {
-  const [line = ''] = cause.split('\n');
-  if (kind === 'time-limit' || kind === 'deadlock') return kind;
-  return `${kind} ${node} ${kind === 'status' && cause === message ? line : line.replace(/\d+/g, '0')}`;
 }

@@ -88,6 +88,7 @@ export class SimulationFailure extends Error {
 interface Pilot {
   readonly identity: Omit<RecordedRun, 'calls'>;
   readonly census: readonly EventCount[];
+  readonly censusFor: Run['censusFor'];
   readonly timeLimitMs: number;
   readonly livelockMs: number;
   /** Whether a program has requested a power loss, so that the file system matters. */
@@ -179,10 +180,12 @@ class Simulator implements Simulation {
       this.#pilot.identity.fileSystem !== fileSystem
     )
       this.#pilot = undefined;
-    const { census, timeLimitMs, livelockMs } = (this.#pilot ??= await this.#runPilot({
+    const { census, censusFor, timeLimitMs, livelockMs } = (this.#pilot ??= await this.#runPilot({
       fileSystem,
     }));
-    const faults = options.faults ? { places: options.faults } : { census };
+    const faults = options.faults
+      ? { places: options.faults }
+      : { census: censusFor?.(seed) ?? census };
     const context = { faults, timeLimitMs, livelockMs, isPilot: false };
     const { run, result } = await this.#execute(seed, context, options);
     if (this.#recording && options.stopAt === undefined)
@@ -225,7 +228,8 @@ class Simulator implements Simulation {
     const livelockMs = Math.max(LIVELOCK_MS, this.#setup.watchdogMs, run.cpuMs * LIMIT_PER_PILOT);
     const identity = { fileSystem: run.fileSystem, hash: result.hash };
     const hasLostPower = run.scriptedFaults.some(({ kind }) => kind === 'power');
-    return { identity, census: run.schedule.census(), timeLimitMs, livelockMs, hasLostPower };
+    const [census, { censusFor }] = [run.schedule.census(), run];
+    return { identity, census, censusFor, timeLimitMs, livelockMs, hasLostPower };
   }
 
   async #execute(

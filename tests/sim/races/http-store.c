@@ -36,6 +36,9 @@ static bool Store(const char* key, const char* value) {
   const int file = open("next", O_WRONLY | O_CREAT | O_TRUNC, 0600);
   const bool is_written = dprintf(file, "%s", value) > 0 && fsync(file) == 0;
   close(file);
+  // Its compaction forgets the oldest key that is certain to exist, but only the next start shows that.
+  static int writes;
+  if (Is("compacting") && ++writes == 100) close(creat("compacted", 0600));
   return is_written && rename("next", key) == 0 && SyncNames();
 }
 
@@ -85,7 +88,8 @@ int main(int argc, char** argv) {
   const int listener = socket(AF_INET, SOCK_STREAM, 0);
   const struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(8100)};
   if (listener < 0 || bind(listener, (const struct sockaddr*)&address, sizeof address)) return 1;
-  if (!SyncNames() || listen(listener, 64) != 0) return 1;
+  if (access("compacted", F_OK) == 0) unlink("sim1");
+  if ((!Is("hasty") && !SyncNames()) || listen(listener, 64) != 0) return 1;
   while (!Is("quitting")) {
     const int client = accept(listener, NULL, NULL);
     FILE* input = client < 0 ? NULL : fdopen(client, "r");

@@ -50,7 +50,9 @@ function chooseNode({ nodes }: Survey, { failure }: RunResult): [string, NodeSur
   const usable = [...nodes].filter(
     ([name, survey]) => name === (node ?? name) && withLines(survey).length > 0,
   );
-  const chosen = usable.find(([name]) => name === failure?.node) ?? usable[0];
+  // A workload's verdict ends with the server that has given the wrong answer.
+  const named = [failure?.node, ...(failure?.message.match(/[\w.-]*\w/g) ?? []).reverse()];
+  const [chosen = usable[0]] = named.flatMap((word) => usable.filter(([name]) => name === word));
   if (chosen) return chosen;
   throw new SimulationError(
     `${node ?? 'the program'} has no debug information; compile and link it with -g, and search again`,

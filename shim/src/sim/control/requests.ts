@@ -1,14 +1,10 @@
 /** Carries out the requests of the control file (docs/reference/compiled-workloads.md). */
 import { explicitFaults, type ExplicitFaults } from '../explicit-faults.ts';
-import { OperationHistory, type PendingOperation } from '../history/history.ts';
-import {
-  keyValueModel,
-  type KeyValue,
-  type KeyValueInput,
-  type KeyValueOutput,
-} from '../history/key-value.ts';
+import type { PendingOperation } from '../history/history.ts';
+import type { KeyValue, KeyValueInput, KeyValueOutput } from '../history/key-value.ts';
 import type { Life } from '../model.ts';
 import type { Run } from '../run.ts';
+import { TimedHistory } from './timed-history.ts';
 import { splitWords, type Word } from './words.ts';
 
 /** The words that follow each request. */
@@ -31,9 +27,12 @@ const requests = {
 /** The words that follow each operation of `invoke`. */
 const operations = { get: 'KEY', put: 'KEY VALUE', append: 'KEY VALUE', cas: 'KEY OLD NEW' };
 
+/** The most characters of a client's name in a report. */
+const LONGEST_NAME = 60;
+
 /** The faults and the history that the programs of one run share. */
 export class Requests {
-  readonly history = new OperationHistory(keyValueModel);
+  readonly history: TimedHistory;
   /** The last to record an operation. */
   recorder: Life | undefined;
   readonly #run: Run;
@@ -47,6 +46,7 @@ export class Requests {
 
   constructor(run: Run) {
     this.#run = run;
+    this.history = new TimedHistory(run);
     this.#faults = explicitFaults(run);
   }
 
@@ -91,7 +91,11 @@ export class Requests {
         break;
       case 'invoke':
         this.recorder = life;
-        this.#invoke(client, inputOf(words.slice(2)));
+        this.#invoke(
+          client,
+          `${first.slice(0, LONGEST_NAME)} on ${life.node.name}`,
+          inputOf(words.slice(2)),
+        );
         break;
       case 'ok':
       case 'fail':
@@ -130,13 +134,13 @@ export class Requests {
     this.#links.push(this.#faults.partition(near, far, { oneWay }));
   }
 
-  #invoke(client: string, input: KeyValueInput): void {
+  #invoke(client: string, name: string, input: KeyValueInput): void {
     if (this.#pending.has(client)) {
       throw new TypeError(
         'the client has an operation in progress; end that with ok, fail or unknown, and give each thread its own client',
       );
     }
-    this.#pending.set(client, { ...input, ...this.history.invoke(input) });
+    this.#pending.set(client, { ...input, ...this.history.invokeBy(name, input) });
   }
 
   #complete(client: string, outcome: 'ok' | 'fail' | 'unknown', result: Word | undefined): void {

@@ -19,10 +19,16 @@ export function tearExt4File(
 ): TornFile {
   const committed = countBefore(changes, marks.committed);
   const written = countBefore(changes, marks.written);
-  const ordered = orderedPages(stored, changes.slice(0, committed), wanted, marks);
+  const converted = countBefore(changes, marks.converted);
+  const { ordered, firstUnwritten } = orderedPages(
+    stored,
+    changes.slice(0, committed),
+    wanted,
+    marks,
+  );
   const zeroed = zeroedPages(stored.size, changes.slice(0, committed));
   const contents = stored.copy();
-  const [sectors, lost] = [new Set<number>(), new Set<number>()];
+  const [sectors, lost, unwritten] = [new Set<number>(), new Set<number>(), new Set<number>()];
   let [size, cachedSize] = [stored.size, stored.size];
   // The blocks behind an uncommitted truncation keep their old contents.
   let truncatedAt = Infinity;
@@ -32,13 +38,22 @@ export function tearExt4File(
         const [page, end] = [Math.floor(offset / PAGE_SIZE), offset + part.length];
         const isOrdered = !change.isZeroing && index < Math.max(written, ordered.get(page) ?? 0);
         const isInPlace = contents.hasBlock(page) && offset < pageEnd(truncatedAt);
-        if (isOrdered && !isInPlace) size = Math.max(size, Math.min(pageEnd(end), change.size));
+        // Write-back gives a block to the file before its data has arrived.
+        const isUnwritten =
+          page >= firstUnwritten && index >= converted && !contents.hasBlock(page);
+        const hasSize =
+          index < wanted.sizeProgress || (index === wanted.sizeProgress && end <= wanted.size);
+        const isAllocated =
+          isOrdered || (isUnwritten && !change.isZeroing && index < committed && hasSize);
+        if (isAllocated && isUnwritten) unwritten.add(page);
+        if (isAllocated && !isInPlace) size = Math.max(size, Math.min(pageEnd(end), change.size));
         // An append within the last block journals the size at once, and does not wait for the data.
         const isAtEnd = end > cachedSize || end === change.size;
         if (isInPlace && isAtEnd && index < committed) size = Math.max(size, end);
         sectors.add(sector);
         const progress = Math.max(wanted.progress(sector), zeroed.has(page) ? committed : 0);
-        if (isOrdered || (isInPlace && index < progress)) contents.write(offset, part);
+        if ((isOrdered && !isUnwritten) || (isInPlace && index < progress))
+          contents.write(offset, part);
         else lost.add(sector);
       });
     } else if (index < committed) {
@@ -52,6 +67,7 @@ export function tearExt4File(
   for (const sector of sectors) if (sector * SECTOR_SIZE >= size) lost.add(sector);
   const ruleAt = (offset: number): LossRule => {
     if (offset >= truncatedAt) return 'ext4-journal';
+    if (offset < size && unwritten.has(Math.floor(offset / PAGE_SIZE))) return 'ext4-unwritten';
     if (!contents.hasBlock(Math.floor(offset / PAGE_SIZE))) return 'ext4-delayed-allocation';
     if (offset >= size) return 'ext4-journal';
     return offset < stored.size ? 'ext4-overwrite' : 'ext4-last-block';
@@ -62,7 +78,8 @@ export function tearExt4File(
 
 /**
  * For each page that the last commit has waited for, the index of the first change that it may lack. One
- * write-back has covered the whole file, and a later one has got to some page.
+ * write-back has covered the whole file, and a later one has got to some page. If that page has no data at
+ * all in the wanted outcome, the new blocks from there on are unwritten.
  *
  * @param changes - those before the commit
  */
@@ -71,12 +88,12 @@ function orderedPages(
   changes: readonly Numbered<Change>[],
   { progress, sizeProgress, size }: Outcome,
   { allocated }: FileMarks,
-): Map<number, number> {
+): { ordered: Map<number, number>; firstUnwritten: number } {
   const leastSize = changes.reduce((least, change) => Math.min(least, change.size), stored.size);
   const isOverwritten = (page: number): boolean =>
     stored.hasBlock(page) && (page + 1) * PAGE_SIZE <= leastSize;
-  // The pages that lack a write in the wanted outcome.
-  const lacking = new Set<number>();
+  // The pages that lack a write in the wanted outcome, and those that have one.
+  const [lacking, having] = [new Set<number>(), new Set<number>()];
   let whole = Math.min(sizeProgress, changes.length);
   const partial = Math.min(sizeProgress + 1, changes.length);
   for (const [index, change] of changes.slice(0, partial).entries()) {
@@ -84,6 +101,7 @@ function orderedPages(
     forEachUnit(change, SECTOR_SIZE, (sector, offset, { length }) => {
       const page = Math.floor(offset / PAGE_SIZE);
       const isKept = index < progress(sector) && (index < sizeProgress || offset + length <= size);
+      if (isKept && !change.isZeroing) having.add(page);
       if (isKept || isOverwritten(page)) return;
       lacking.add(page);
       whole = Math.min(whole, index);
@@ -96,7 +114,7 @@ function orderedPages(
     const chosen = page < stop ? partial : whole;
     ordered.set(page, isOverwritten(page) ? forced : Math.max(forced, chosen));
   }
-  return ordered;
+  return { ordered, firstUnwritten: having.has(stop) ? Infinity : stop };
 }
 
 /** A truncation, or a write behind a gap, zeroes the rest of the last block. The commit waits for that block. */

@@ -40,3 +40,16 @@ test('each loss has its bytes or its name, and its rule', async () => {
     '/c has 3 bytes instead of 0 [rule ext4-journal]',
   ]);
 });
+
+test('a renamed file is zeros under the rules of version 4, and whole under earlier ones', async () => {
+  const image = await imageOf({ f: 'o' });
+  const lossesUnder = async (rules: 3 | 4): Promise<string[]> => {
+    const machine = await new Machine(image, 1, 'ext4:1', rules).boot();
+    await runScript(machine, 'write t 0 10; rename t f; syncdir .');
+    return explainLosses(machine.simDisk.crash('power', machine.random));
+  };
+  assert.deepEqual(await lossesUnder(4), [
+    '/f loses bytes 0-9, which read as zeros [rule ext4-unwritten]',
+  ]);
+  assert.deepEqual(await lossesUnder(3), []);
+});

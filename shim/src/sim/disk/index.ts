@@ -21,7 +21,9 @@ export function createSimDisk(node: SimNode, path: string, image: DiskImage): Si
   const fileSystem = new FileSystem(path, image);
   const { run } = node;
   const newJournal = (): Journal | undefined =>
-    run.fileSystem === 'strict' ? undefined : new Journal(fileSystem.order, () => run.now());
+    run.fileSystem === 'strict'
+      ? undefined
+      : new Journal(fileSystem.order, () => run.now(), run.setup.rules >= 4);
   fileSystem.journal = newJournal();
   // A workload checks the servers, so its own files are reliable.
   const isChecker = node.isWorkload && run.nodes.some(({ isWorkload }) => !isWorkload);

@@ -18,6 +18,8 @@ export interface FileMarks {
   readonly written: number;
   /** The data has blocks, and the journal has committed them. */
   readonly allocated: number;
+  /** The journal has also marked those blocks as written. Until then, they read as zeros. */
+  readonly converted: number;
   /** The journal is committed. */
   readonly committed: number;
 }
@@ -41,10 +43,15 @@ export class Journal {
   /** The files that have been truncated to nothing, and not closed since. */
   readonly #emptied = new Set<FileNode>();
   #committed = 0;
+  /** The mark before which allocated blocks are marked as written. That takes a further commit. */
+  #converted: number;
+  #lastAllocation = -1;
   /** When the running transaction began. */
   #runningSinceMs = Infinity;
 
-  constructor(order: Order, now: () => number) {
+  /** @param hasUnwrittenBlocks - whether it has `dioread_nolock`, which rules before version 4 omit */
+  constructor(order: Order, now: () => number, hasUnwrittenBlocks: boolean) {
+    this.#converted = hasUnwrittenBlocks ? 0 : Infinity;
     this.#order = order;
     this.#now = now;
   }
@@ -58,13 +65,20 @@ export class Journal {
   /** A file's marks if the last commit was at `committed`. */
   marksOf(file: FileNode, committed: number): FileMarks {
     const { written, allocations } = this.#stateOf(file);
-    const allocated = Math.max(written, allocations.findLast((each) => each < committed) ?? 0);
-    return { written, allocated, committed };
+    const allocatedBefore = (mark: number): number =>
+      Math.max(written, allocations.findLast((each) => each < mark) ?? 0);
+    // A commit that no sync has asked for is a further one too.
+    const earlier = Math.max(this.#converted, committed > this.#committed ? this.#committed : 0);
+    const converted = earlier === Infinity ? Infinity : allocatedBefore(earlier);
+    return { written, allocated: allocatedBefore(committed), converted, committed };
   }
 
   commit(mark: number): void {
+    this.#converted = Math.max(this.#converted, Math.min(this.#committed, mark));
     this.#committed = Math.max(this.#committed, mark);
-    if (mark === this.#order.mark) this.#runningSinceMs = Infinity;
+    if (mark !== this.#order.mark) return;
+    // The conversion of new blocks begins the next transaction.
+    this.#runningSinceMs = this.#lastAllocation < this.#converted ? Infinity : this.#now();
   }
 
   /** Any change of an inode, if only of its times. */
@@ -124,14 +138,19 @@ export class Journal {
     if (file.data.metadataMark() === 0) return;
     this.touch(file);
     const { allocations } = this.#stateOf(file);
-    while ((allocations[1] ?? Infinity) < this.#committed) allocations.shift();
-    allocations.push(this.#order.next());
+    while ((allocations[1] ?? Infinity) < Math.min(this.#committed, this.#converted))
+      allocations.shift();
+    allocations.push((this.#lastAllocation = this.#order.next()));
   }
 
   /** Each change calls this first, so a timer that has expired covers all changes so far. */
   #runTimers(): void {
     const now = this.#now();
-    if (now - this.#runningSinceMs >= COMMIT_MS) this.commit(this.#order.mark);
+    if (now - this.#runningSinceMs >= COMMIT_MS) {
+      // The device has long finished.
+      this.#converted = Math.max(this.#converted, this.#order.mark);
+      this.commit(this.#order.mark);
+    }
     for (const [file, sinceMs] of this.#dirtySinceMs) {
       if (now - sinceMs < WRITE_BACK_MS) break;
       this.#dirtySinceMs.delete(file);

@@ -13,6 +13,8 @@ export const lossRules = {
   'ext4-journal': 'Changes of names and sizes after the last commit of the journal are lost.',
   'ext4-delayed-allocation':
     'Data in new blocks is lost until it is written back, even if later changes are committed.',
+  'ext4-unwritten':
+    'Until an fsync of the file, a commit can give it new blocks without their data, even in a rename.',
   'ext4-overwrite': 'Until an fsync of the file, overwritten sectors survive in any combination.',
   'ext4-last-block': "An append within a file's last block can commit the size without the data.",
 } as const;
@@ -24,7 +26,7 @@ export type LossRule = keyof typeof lossRules;
 export const ALL_DURABLE = 'loses nothing, since all changes were durable';
 
 /** What a report says of bytes that a file still has, without their data. */
-export const ZEROS = 'read as zeros';
+const ZEROS = 'read as zeros';
 
 /** The most ranges of bytes in one line. */
 const RANGES_PER_LINE = 4;

@@ -97,11 +97,12 @@ export class MountedDisk extends Disk {
     if (size > MAX_FILE_SIZE) throw tooLarge();
     const { life, fileSystem } = this.#parts;
     const node = this.#nodeOf(file);
+    const isChange = size !== file.size;
     fileSystem.journal?.truncate(node, size);
     node.data.resize(fileSystem.order, size);
     this.#dataChanged(file, node);
     life.node.record('write', `${fileSystem.pathOf(node)}: size ${size}`);
-    if (file.nlink > 0) life.ondiskcall?.('truncate', [fileSystem.pathOf(node)]);
+    if (isChange && file.nlink > 0) life.ondiskcall?.('truncate', [fileSystem.pathOf(node)], size);
     life.crashPoint('truncation');
   }
 
@@ -180,8 +181,9 @@ export class MountedDisk extends Disk {
     const source = this.#entry(from, name);
     const target = this.#entry(to, newName);
     super.rename(from, name, to, newName);
-    if (source.before === target.before) return;
-    this.#namesChanged('rename', source, { ...target, after: source.before });
+    // A native run counts a rename that changes nothing too.
+    if (source.before === target.before) this.#parts.life.ondiskcall?.('rename', [name, newName]);
+    else this.#namesChanged('rename', source, { ...target, after: source.before });
   }
 
   override exchange(one: DirectoryInode, name: string, other: DirectoryInode, as: string): void {

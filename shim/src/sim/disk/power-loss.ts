@@ -61,8 +61,10 @@ export function loseExt4Power(
     (mark, { file, wanted }) => Math.max(mark, Math.min(latest, file.data.metadataMark(wanted))),
     Math.max(earliest, journal.committed),
   );
+  // Often the device has finished its writes before the last commit, and no block is left unwritten.
+  const isIdle = extreme === undefined && random.fork(0).chance(1 / 3);
   for (const { file, wanted } of files) {
-    const marks = journal.marksOf(file, committed);
+    const marks = { ...journal.marksOf(file, committed), ...(isIdle && { converted: Infinity }) };
     const loss = file.data.losePower(fileSystem.pathOf(file), wanted, marks);
     if (loss !== undefined) losses.push(loss);
   }

@@ -1,12 +1,11 @@
 /** Finds out whether a failure with a power loss also happens under ext4's rules. */
 import { realHost } from '../engine.ts';
-import { excerpt } from '../excerpt.ts';
+import { lastWordsOf, signatureOf } from '../likeness.ts';
 import type { Recording } from '../recording/format.ts';
 import { hasFailed, type FailedRun, type RunResult } from '../result.ts';
 import type { RunOptions } from '../run-options.ts';
-import { signatureOf } from '../shrink.ts';
 import type { SimFileSystem } from './choice.ts';
-import { ALL_DURABLE, lossRules, tagOf, ZEROS } from './losses.ts';
+import { ALL_DURABLE, lossRules, tagOf } from './losses.ts';
 
 /** After the least number of runs, no more start once this much real time has passed. */
 const trials = { least: 4, most: 64, budgetMs: 10_000 };
@@ -86,16 +85,13 @@ export function powerLossSections(run: FailedRun, ext4: Ext4Verdict | undefined)
     ? ["The failure happens under ext4's rules (data=ordered), which this run has used."]
     : verdictLines(ext4);
   // One exit status can stand for different errors.
-  const words = ext4?.run?.failure.kind === 'status' && lastWordsOf(ext4.run);
-  if (words && words !== lastWordsOf(run)) verdict.push(`Its output ends differently: ${words}`);
-  if (ext4?.verdict === 'not-found' && details.some((detail) => detail.includes(ZEROS))) {
+  const words = ext4?.run && lastWordsOf(ext4.run.failure).at(-1);
+  if (words && words !== lastWordsOf(run.failure).at(-1))
+    verdict.push(`Its output ends differently: ${words}`);
+  const onExt4 = ext4?.run ?? run;
+  if (onExt4.failure.writesDirectly && powerLossesOf(onExt4).some((it) => LOST_DATA.test(it))) {
     verdict.push(
-      'With its default dioread_nolock, ext4 can leave zeros in new blocks, which these rules omit.',
-    );
-  }
-  if (powerLossesOf(ext4?.run ?? run).some((detail) => LOST_DATA.test(detail))) {
-    verdict.push(
-      'These rules ignore O_DIRECT and sync_file_range. If the lost data was written with them, ext4 keeps it from its next commit on.',
+      'The program uses O_DIRECT or sync_file_range, which these rules ignore. If the lost data was written in that way, ext4 keeps it from its next commit on.',
     );
   }
   return [[...verdict, ...rules].join('\n')];
@@ -125,11 +121,6 @@ function verdictLines(ext4: Ext4Verdict | undefined): string[] {
     `    ${`${node}: ${cause.replace(/\n.*/s, '')}`.slice(0, MESSAGE_LENGTH)}`,
     replay,
   ];
-}
-
-function lastWordsOf({ failure: { node, output } }: FailedRun): string | undefined {
-  const [, text = ''] = Object.entries(output).find(([name]) => name === node) ?? [];
-  return excerpt(text, 1).at(-1);
 }
 
 /** The details of a run's power losses. */

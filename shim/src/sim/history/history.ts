@@ -1,4 +1,10 @@
-import { checkLinearizability, type Operation, type SequentialModel } from './linearizability.ts';
+import { requireMember } from '../../lenient-options.ts';
+import {
+  judge,
+  type Circumstances,
+  type Operation,
+  type SequentialModel,
+} from './linearizability.ts';
 import { tally } from './tally.ts';
 
 /** An operation that has been sent. If neither method is called, its outcome is unknown. */
@@ -14,6 +20,8 @@ export class OperationHistory<State, Input, Output> {
   readonly #model: SequentialModel<State, Input, Output>;
   readonly #operations = new Map<number, Operation<Input, Output>>();
   #events = 0;
+  /** Replaces the numbers of events in an explanation. @internal */
+  protected circumstances?: Circumstances;
 
   /** @param model - what the operations are checked against */
   constructor(model: SequentialModel<State, Input, Output>) {
@@ -41,7 +49,13 @@ export class OperationHistory<State, Input, Output> {
 
   /** @throws Error with an explanation, unless the history is found to be linearizable. */
   check(): void {
-    const { verdict, explanation } = checkLinearizability(this.operations, this.#model);
+    requireMember('model', this.#model, 'apply', 'a model such as keyValueModel');
+    const { verdict, explanation } = judge(
+      this.operations,
+      this.#model,
+      undefined,
+      this.circumstances,
+    );
     if (verdict === 'linearizable') return;
     const problem =
       verdict === 'undecided'

@@ -57,11 +57,29 @@ export function checkLinearizability<State, Input, Output>(
 ): Linearizability {
   requireMember('operations', operations, 'flatMap', 'an array');
   requireMember('model', model, 'apply', 'a model such as keyValueModel');
-  const { maxStates = MOST_STATES } = lenientOptions(
+  const { maxStates } = lenientOptions(
     'checkLinearizability',
     options,
     uncheckedFields('maxStates'),
   );
+  return judge(operations, model, maxStates);
+}
+
+/** Says when an operation ran, for an explanation. */
+export type Circumstances = (operation: Operation<unknown, unknown>) => string;
+
+const countsOf: Circumstances = ({ start, end }) =>
+  end === undefined ? `from ${start}, no reply` : `${start} to ${end}`;
+
+/** {@link checkLinearizability} for arguments that are known to be valid. @internal */
+export function judge<State, Input, Output>(
+  operations: readonly Operation<Input, Output>[],
+  model: SequentialModel<State, Input, Output>,
+  maxStates = MOST_STATES,
+  circumstances = countsOf,
+): Linearizability {
+  const describe = (operation: Operation<unknown, unknown>): string =>
+    `${inWords(operation)} (${circumstances(operation)})`;
   const wrong = operations.find(({ start, end = Infinity }) => !(start <= end));
   if (wrong !== undefined) throw new TypeError(`${describe(wrong)} does not start before its end`);
   // The command also runs in releases of Node.js that lack Map.groupBy and toSorted.
@@ -75,11 +93,12 @@ export function checkLinearizability<State, Input, Output>(
     for (const search of open) {
       const found = search.run(limit);
       if (found === true) open.delete(search);
-      if (found === false) return { verdict: 'not-linearizable', explanation: search.explain() };
+      if (found === false)
+        return { verdict: 'not-linearizable', explanation: search.explain(describe) };
     }
     const [hard] = open;
     if (hard === undefined) return { verdict: 'linearizable', explanation: '' };
-    if (limit === maxStates) return { verdict: 'undecided', explanation: hard.explain() };
+    if (limit === maxStates) return { verdict: 'undecided', explanation: hard.explain(describe) };
   }
 }
 
@@ -143,7 +162,7 @@ class Search<State, Input, Output> {
     return undefined;
   }
 
-  explain(): string {
+  explain(describe: (operation: Operation<Input, Output>) => string): string {
     const { deadline, states } = this.#furthest;
     const stuck = this.#completed.find(({ end }) => end === deadline);
     const earlier = [...this.#completed, ...this.#unknown]
@@ -211,8 +230,7 @@ function shorten(text: string): string {
   return text.length <= shown.characters ? text : `${text.slice(0, half)}…${text.slice(-half)}`;
 }
 
-function describe({ input, output, start, end }: Operation<unknown, unknown>): string {
+function inWords({ input, output }: Operation<unknown, unknown>): string {
   const result = output === undefined ? '' : ` → ${shorten(asJson(output))}`;
-  const time = end === undefined ? `from ${start}, no reply` : `${start} to ${end}`;
-  return `${shorten(asJson(input))}${result} (${time})`;
+  return `${shorten(asJson(input))}${result}`;
 }

@@ -10,7 +10,10 @@ export interface Landmark {
   readonly call: string;
   /** The last part of the path, because a native run has its own directory. It may be empty. */
   readonly name: string;
-  /** The bytes of writes, and otherwise the calls, since the landmark before. */
+  /**
+   * The bytes of writes, and otherwise the calls, since the landmark before. A truncation has its new size
+   * instead, because Linux and the simulator see different numbers of those that change nothing.
+   */
   readonly count: number;
 }
 
@@ -25,8 +28,9 @@ export class Landmarks {
   way: Landmark[] = [];
   readonly #totals = new Map<string, { count: number; calls: number; isLog: boolean }>();
 
-  add(call: string, paths: readonly string[] = [], bytes?: Uint8Array): void {
-    let count = bytes?.length ?? 1;
+  add(call: string, paths: readonly string[] = [], bytesOrSize: Uint8Array | number = 1): void {
+    const bytes = typeof bytesOrSize === 'number' ? undefined : bytesOrSize;
+    let count = bytes?.length ?? Number(bytesOrSize);
     const names = paths.map((path) => path.slice(path.lastIndexOf('/') + 1));
     if (countable.has(call)) {
       for (const name of new Set(names)) {
@@ -48,7 +52,8 @@ export class Landmarks {
     // A kill leaves the same files without a sync, which another thread may finish later.
     if (call === 'create') while (way.at(-1)?.call === 'sync') way.pop();
     const [name, last] = [call === 'mkdir' ? '' : (names.at(-1) ?? ''), way.at(-1)];
-    if (last?.call === call && last.name === name) count += way.pop()?.count ?? 0;
+    if (call !== 'truncate' && last?.call === call && last.name === name)
+      count += way.pop()?.count ?? 0;
     way.push({ call, name, count });
   }
 }

@@ -7,16 +7,21 @@ import type { StoreAddress } from './address.ts';
 import { findViolation, type Access } from './check.ts';
 import { Client } from './client.ts';
 import { discover, type Found } from './discovery.ts';
+import { Length, PACED_WRITES } from './length.ts';
 import { nameOf, type Endpoint, type Reply, type Target } from './protocol.ts';
+import { RecoveryChecks } from './recovery.ts';
 
 /** The share of writes for each client. A reader stays with a deposed leader, on which a write would block. */
 const clientsWriteShares = [0.6, 0.6, 0.6, 0, 0];
 
-/** The clients stop after so many acknowledged writes, or so many milliseconds after the first one. */
-const [WRITES, LONGEST_MS] = [60, 60_000];
+/** The share of a writer that no longer pauses. */
+const FAST_WRITE_SHARE = 0.9;
+
+/** The clients stop this many milliseconds after the first write, or later if the user wants many writes. */
+const LONGEST_MS = 60_000;
 
 /** A write hides the loss of an earlier one, so the clients move on to a new key after this many. */
-const WRITES_PER_KEY = 4;
+const writesPerKey = { paced: 4, fast: 50 };
 
 /** A client's longest pause, in milliseconds. A run then spans several elections. */
 const PAUSE_MS = 500;
@@ -52,6 +57,8 @@ class StoreTest {
   readonly #roles = new Map<string, boolean>();
   /** The acknowledged writes. */
   readonly #writes: Access[] = [];
+  readonly #length: Length;
+  readonly #recoveries: RecoveryChecks;
   #lastValue = 100_000;
   #isStopping = false;
 
@@ -60,6 +67,8 @@ class StoreTest {
     this.#run = run;
     this.#address = address;
     this.#found = found;
+    this.#length = new Length(run, address.writes);
+    this.#recoveries = new RecoveryChecks(world, run, this.#history);
   }
 
   /** Resolves to what is wrong with the store, if anything. */
@@ -92,7 +101,8 @@ class StoreTest {
         deadlines.recovery * run.loop.limitMs,
         mayRefuse ? healedMs + DISK_RECOVERY_MS : Infinity,
       );
-    const unread = new Set(this.#writes.map(({ key }) => key));
+    const known = this.#history.filter(({ value, end }) => value !== null && end < Infinity);
+    const unread = new Set(known.map(({ key }) => key));
     // An early crash may have broken the store for good.
     if (unread.size === 0) unread.add('sim0');
     const reading = this.#readAll(unread).then(() => true);
@@ -107,11 +117,14 @@ class StoreTest {
   #hasEnough(): boolean {
     const { loop, nodes } = this.#run;
     const endMs = Math.min(
-      (this.#writes[0]?.end ?? Infinity) + LONGEST_MS,
+      (this.#writes[0]?.end ?? Infinity) +
+        LONGEST_MS * Math.max(1, (this.#address.writes ?? 0) / PACED_WRITES),
       deadlines.start * loop.limitMs,
     );
     return (
-      this.#writes.length >= WRITES || loop.now > endMs || nodes.every(({ hasExited }) => hasExited)
+      this.#writes.length >= this.#length.writes ||
+      loop.now > endMs ||
+      nodes.every(({ hasExited }) => hasExited)
     );
   }
 
@@ -120,22 +133,42 @@ class StoreTest {
     const client = new Client(world, this.#address.protocol);
     const below = (count: number): number => Math.floor(world.random() * count);
     let node: Endpoint | undefined;
-    while (!this.#isStopping) {
-      const isWrite = world.random() < writeShare;
+    while (!this.#isStopping && this.#writes.length < this.#length.writes) {
+      const isFast = writeShare > 0 && this.#writes.length >= PACED_WRITES;
+      const isWrite = world.random() < (isFast ? FAST_WRITE_SHARE : writeShare);
       const nodes = this.#endpoints().filter(({ host }) => isWrite || this.#isReadable(host));
-      if (!nodes.some(({ host }) => host === node?.host) || world.random() < 0.2) {
+      if (
+        !nodes.some(({ host }) => host === node?.host) ||
+        world.random() < (isFast ? 0.05 : 0.2)
+      ) {
         // Some servers take one connection at a time.
         client.close();
         node = nodes[below(nodes.length)];
       }
-      const newest = Math.floor(this.#writes.length / WRITES_PER_KEY) + 1;
+      const newest = this.#newestKey();
       const key = `sim${newest - below(isWrite || world.random() < 0.8 ? 2 : newest + 1)}`;
+      if (node && isWrite && !(await this.#permitWrite(client, node))) node = undefined;
       if (node && !(await this.#access(client, node, key, isWrite))) node = undefined;
+      // A server that takes one connection at a time must not wait for this one during the pause.
+      if (node === undefined) client.close();
       // Clients that wake at the same ticks overlap, although a request takes only a millisecond.
       const pauseMs = (PAUSE_MS / 5) * (1 + below(5)) - (world.now() % (PAUSE_MS / 5));
-      await world.sleep(world.random() + (node && world.random() < 0.5 ? 0 : pauseMs));
+      await world.sleep(world.random() + (node && (isFast || world.random() < 0.5) ? 0 : pauseMs));
     }
     client.close();
+  }
+
+  #newestKey(): number {
+    const paced = Math.min(this.#writes.length, PACED_WRITES);
+    const fast = this.#writes.length - paced;
+    return 1 + Math.floor(paced / writesPerKey.paced + fast / writesPerKey.fast);
+  }
+
+  async #permitWrite(client: Client, node: Endpoint): Promise<boolean> {
+    if (!this.#isReadable(node.host)) return true;
+    const keys = [0, 1].map((age) => `sim${this.#newestKey() - age}`);
+    const read = (key: string): Promise<boolean> => this.#access(client, node, key, false);
+    return await this.#recoveries.permitWrite(node.host, keys, read);
   }
 
   /** Reads the keys from each node that answers, until all have been read. */
@@ -176,7 +209,8 @@ class StoreTest {
         this.#roles.set(target.host, outcome !== 'ok');
       if (outcome === 'ok') {
         const end = this.#world.now();
-        if (write) this.#writes.push(Object.assign(write, { end }));
+        if (write)
+          this.#length.reached(this.#run, this.#writes.push(Object.assign(write, { end })));
         else this.#history.push({ ...common, f: 'get', value, end });
         return true;
       }
@@ -199,6 +233,12 @@ class StoreTest {
   }
 
   #noteUntested(): void {
+    const { writes = 0 } = this.#address;
+    if (this.#writes.length < writes) {
+      this.#run.noteUntested(
+        `${writes} writes: the store took fewer in the time; raise the time limit if it is only slow`,
+      );
+    }
     for (const { host } of this.#address.nodes) {
       if (
         this.#hasExited(host) ||

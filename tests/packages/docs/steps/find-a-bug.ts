@@ -18,6 +18,7 @@ export const findABug: Steps = {
     ),
     './backtab sim overdraft.json': fails(RegExp(`\\] writev\\(1,[^]*${overdraft.source}`)),
     'git apply': prints(/^(?![^]*never held)[^]*^300 seeds passed/m),
+    './backtab sim three.json': prints(/^Faults injected: .* kill[^]*^10 seeds passed/m),
   },
   'docs/guide/confirm-on-linux.md': {
     'cc count.c': fails(/^crashes\/1: count was killed .* of count/m),

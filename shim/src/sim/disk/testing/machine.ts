@@ -13,6 +13,7 @@ import { hostWith, testHost } from '../../../host/testing/hosts.ts';
 import { createFilesystem } from '../../../wasi/filesystem.ts';
 import type { Life, SimDisk, SimNode } from '../../model.ts';
 import { Random } from '../../random.ts';
+import { CURRENT_RULES } from '../../rules.ts';
 import type { SimFileSystem } from '../choice.ts';
 import { DiskErrors } from '../errors.ts';
 import { createSimDisk, readDiskImage, type DiskImage } from '../index.ts';
@@ -38,13 +39,18 @@ export class Machine {
   root!: Descriptor;
   readonly #node: SimNode;
 
-  constructor(image: DiskImage, seed: number, fileSystem: SimFileSystem = 'strict') {
+  constructor(
+    image: DiskImage,
+    seed: number,
+    fileSystem: SimFileSystem = 'strict',
+    rules = CURRENT_RULES,
+  ) {
     const random = new Random(seed);
     this.random = random;
     this.#node = {
       name: 'node',
       run: {
-        setup: { rules: 2 },
+        setup: { rules },
         fileSystem,
         now: () => this.timeMs,
         healAfter: (_: number, heal: () => void) => this.heals.push(heal),
