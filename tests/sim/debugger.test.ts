@@ -296,24 +296,25 @@ test('a program in another folder has the same hash', longOnly, async () => {
 });
 
 test("--debug follows the server that a workload's verdict names", longOnly, async () => {
-  const [program, cluster, saved] = ['store.wasm', 'pair.json', 'stale.json'].map((name) =>
-    join(scratch, name),
+  const [program = '', cluster = '', saved = ''] = ['store.wasm', 'pair.json', 'stale.json'].map(
+    (name) => join(scratch, name),
   );
-  writeFileSync(program!, await buildRace('http-store.c', '-g'));
+  writeFileSync(program, await buildRace('http-store.c', '-g'));
   const nodes = [
+    { name: 'a', program, args: ['replica'] },
     { name: 'n1', program },
     { name: 'n2', program, args: ['stale follower'] },
   ];
-  writeFileSync(cluster!, JSON.stringify({ nodes }));
+  writeFileSync(cluster, JSON.stringify({ nodes }));
   const { out } = await start([
     'sim',
-    cluster!,
-    '--workload=http/kv#writes=20',
+    cluster,
+    '--workload=http://n1,n2/kv#writes=20',
     '--seeds=1',
     '--faults=none',
     '--save',
-    saved!,
+    saved,
   ]).result;
   assert.match(out, /n2 {2}a read returns no value.*Add --debug/s);
-  assert.match(converse([saved!], 1, [['continue'], ['continue']]), /debugging n2/);
+  assert.match(converse([saved], 1, [['continue'], ['continue']]), / n2`/);
 });

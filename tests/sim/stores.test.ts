@@ -72,11 +72,13 @@ test('a loss in a compaction after 100 writes is found', () =>
 test('seeds vary the number of writes, unless the workload sets it', async () => {
   const countsOf = async (workload: string, seeds: number): Promise<number[]> => {
     const sim = await simulation({ nodes: stores(''), faults: [], workload });
-    const counts = new Array<number>(seeds).fill(0);
-    for (const seed of counts.keys()) {
+    const counts: number[] = [];
+    for (let seed = 0; seed < seeds; seed++) {
+      let count = 0;
       await sim.run(seed, {
-        onevent: ({ text }) => void (counts[seed]! += Number(text.startsWith('rename '))),
+        onevent: ({ text }) => void (count += Number(text.startsWith('rename '))),
       });
+      counts.push(count);
     }
     // Writes that are in flight at the end add a few.
     return [...new Set(counts.map((count) => count - (count % 10)))].sort((a, b) => a - b);

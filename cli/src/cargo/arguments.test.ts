@@ -39,6 +39,7 @@ test("a manifest's path is no argument of the program", () => {
 });
 
 test("cargo's jobs limit a search", () => {
+  assert.match(divide('test --sim'), /sim --test$/);
   for (const words of ['--jobs 1', '--jobs=1', '-j 1', '-qj1', '-j -9999'])
     assert.match(divide(`test --sim ${words}`, {}, { jobs: '3' }), /sim --jobs=1 --test$/);
   assert.match(divide('run --sim serve -j1', {}, { jobs: '3' }), /sim --jobs=3$/);

@@ -15,12 +15,12 @@ const cargoOptionWithValue =
 /** The variables that configure Rust's own libraries, which reach a program also on a disk of its own. */
 const forwarded = /^(RUST_(LOG|(LIB_)?BACKTRACE|MIN_STACK|TEST_\w+)|TOKIO_\w+|RAYON_\w+)$/;
 
-/** The threads of a search, which cargo's number of jobs limits. A negative one leaves cores free. */
-function searchJobs(args: readonly string[], configured: string | undefined): number {
+/** The option that gives a search cargo's number of jobs, if it has one. A negative one leaves cores free. */
+function searchJobs(args: readonly string[], configured: string | undefined): string[] {
   const jobs = Number(
     /\0(?:--jobs|-[qrv]*j)[=\0]?([^\0]+)/.exec(args.join('\0'))?.[1] ?? configured,
   );
-  return jobs > 0 ? jobs : Math.max(1, availableParallelism() + (jobs || 0));
+  return jobs ? [`--jobs=${jobs > 0 ? jobs : Math.max(1, availableParallelism() + jobs)}`] : [];
 }
 
 /**
@@ -56,7 +56,7 @@ export function divideArguments(
       args.push(word, ...rest.splice(0, cargoOptionWithValue.test(word) ? 1 : 0));
     }
   }
-  if (isSimulated) options.push(`--jobs=${searchJobs(args, jobs)}`);
+  if (isSimulated) options.push(...searchJobs(args, jobs));
   // The debugger cannot look for a test's files.
   const isDebugged = options.some((word) => word.startsWith('--debug'));
   if (isSimulated && /^(t|test|bench)$/.test(command) && !isDebugged) options.push('--test');

@@ -204,7 +204,10 @@ class SimCommand {
       return this.#bytesAtStart;
     };
     const count = last - first + 1;
-    const threads = jobs === undefined ? await fittingJobs(count, probe) : Math.min(jobs, count);
+    const threads =
+      jobs === undefined
+        ? await fittingJobs(count, this.#simulation.nodes.length, probe)
+        : Math.min(jobs, count);
     await this.#pool.prepare(threads);
     const families = this.#simulation.faults ?? defaultFaults;
     const hint = this.#options.faults ? '' : ' (--faults adds more)';

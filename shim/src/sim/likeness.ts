@@ -6,10 +6,14 @@ import type { Failure } from './result.ts';
 /** The last lines of output that can say why a program has ended. */
 const LAST_LINES = 4;
 
-/** Quotations, and words with digits. They may be the values that a check has seen. */
-const VALUE = /"[^"]*"|\B'[^']*'\B|\b[^\W\d]*\d\w*|\b[a-f]{8,}\b/g;
+/** A longer line is not compared, because a quick run keeps only the end of its output. */
+const LONGEST_LINE = 500;
 
-const withoutValues = (line: string): string => line.replace(VALUE, '0').trim();
+/** Words with digits, which may be the values that a check has seen. So may single words in quotes. */
+const NUMBER = /\b[^\W\d]*\d\w*|\b[a-f]{8,}\b/g;
+const QUOTED_WORD = /"[^"\s]*"|\B'[^'\s]*'\B/g;
+
+const withoutNumbers = (line: string): string => line.replace(NUMBER, '0').trim();
 
 /** What the simulator itself has seen of a failure, without the numbers in its message. */
 export function signatureOf({ kind, node, message, cause = message }: Failure): string {
@@ -27,15 +31,18 @@ export function lastWordsOf({ kind, node, cause, output }: Failure): string[] {
 
 /** Whether two failures have the same signature, and the same last line apart from its values. */
 export function isSameFailure(one: Failure, other: Failure): boolean {
-  const lastLine = (failure: Failure): string => withoutValues(lastWordsOf(failure).at(-1) ?? '');
+  const lastLine = (failure: Failure): string => {
+    const line = lastWordsOf(failure).at(-1) ?? '';
+    return line.length > LONGEST_LINE ? '' : withoutNumbers(line).replace(QUOTED_WORD, '0');
+  };
   return signatureOf(one) === signatureOf(other) && lastLine(one) === lastLine(other);
 }
 
 /** The last words and the place of a failure, as far as a shrunk one has others. Both must have stacks. */
 export function lostInShrinking(original: Failure, shrunk: Failure): string[] {
   const words = [...lastWordsOf(original), ...unflushedBy(original)];
-  const kept = new Set([...lastWordsOf(shrunk), ...unflushedBy(shrunk)].map(withoutValues));
-  const hasLost = words.some((line) => !kept.has(withoutValues(line)));
+  const kept = new Set([...lastWordsOf(shrunk), ...unflushedBy(shrunk)].map(withoutNumbers));
+  const hasLost = words.some((line) => !kept.has(withoutNumbers(line)));
   const place = placeOf(original);
   return [...(hasLost ? words : []), ...(place && place !== placeOf(shrunk) ? [place] : [])];
 }

@@ -77,7 +77,7 @@ export interface SimulationOptions {
    * throwing. It must take time, randomness and sockets only from `world`.
    *
    * It can also be the URL or path of a module whose default export is that function, or a built-in
-   * workload such as `redis` or `http:8080/kv/{key}`. Then a search uses all cores.
+   * workload such as `redis` or `http:8080/kv/{key}`. Then a search uses several cores.
    */
   readonly workload?: ((world: World) => Promise<void>) | string | URL;
   /** What replaces the workload of a failure file, unless one is given. @internal */

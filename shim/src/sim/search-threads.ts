@@ -57,7 +57,7 @@ export async function searchInThreads(
 
 async function countJobs(
   own: Runner,
-  { workload }: SimulationOptions,
+  { workload, nodes }: SimulationOptions,
   { jobs, seeds = Infinity }: SearchOptions,
 ): Promise<number> {
   if (jobs !== undefined && !(Number.isInteger(jobs) && jobs > 0)) {
@@ -73,7 +73,7 @@ async function countJobs(
     return 1;
   if (jobs !== undefined || !workload) return jobs ?? 1;
   const count = Array.isArray(seeds) ? seeds[1] - seeds[0] + 1 : Number(seeds);
-  return await fittingJobs(count >= 1 ? count : 1, async () => {
+  return await fittingJobs(count >= 1 ? count : 1, nodes.length, async () => {
     const before = collect();
     await own({ seed: 0, faults: [], isQuick: true });
     return before;

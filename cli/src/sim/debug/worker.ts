@@ -50,8 +50,13 @@ function chooseNode({ nodes }: Survey, { failure }: RunResult): [string, NodeSur
   const usable = [...nodes].filter(
     ([name, survey]) => name === (node ?? name) && withLines(survey).length > 0,
   );
-  // A workload's verdict ends with the server that has given the wrong answer.
-  const named = [failure?.node, ...(failure?.message.match(/[\w.-]*\w/g) ?? []).reverse()];
+  // A workload's verdict ends with the server that has given the wrong answer. A name can also be an
+  // ordinary word, so the column after the times of a history comes first.
+  const patterns = [/(?<=^ +[\d.]+ s {2})\S+/gm, /[\w.-]*\w/g];
+  const named = [
+    failure?.node,
+    ...patterns.flatMap((each) => failure?.message.match(each)?.reverse() ?? []),
+  ];
   const [chosen = usable[0]] = named.flatMap((word) => usable.filter(([name]) => name === word));
   if (chosen) return chosen;
   throw new SimulationError(

@@ -147,7 +147,6 @@ class StoreTest {
       }
       const newest = this.#newestKey();
       const key = `sim${newest - below(isWrite || world.random() < 0.8 ? 2 : newest + 1)}`;
-      if (node && isWrite && !(await this.#permitWrite(client, node))) node = undefined;
       if (node && !(await this.#access(client, node, key, isWrite))) node = undefined;
       // A server that takes one connection at a time must not wait for this one during the pause.
       if (node === undefined) client.close();
@@ -164,11 +163,12 @@ class StoreTest {
     return 1 + Math.floor(paced / writesPerKey.paced + fast / writesPerKey.fast);
   }
 
-  async #permitWrite(client: Client, node: Endpoint): Promise<boolean> {
-    if (!this.#isReadable(node.host)) return true;
+  async #permitWrite(client: Client, { host, port }: Endpoint): Promise<boolean> {
+    if (!this.#isReadable(host)) return true;
     const keys = [0, 1].map((age) => `sim${this.#newestKey() - age}`);
-    const read = (key: string): Promise<boolean> => this.#access(client, node, key, false);
-    return await this.#recoveries.permitWrite(node.host, keys, read);
+    const read = (key: string): Promise<boolean> =>
+      this.#access(client, { host, port }, key, false);
+    return await this.#recoveries.permitWrite(host, keys, read);
   }
 
   /** Reads the keys from each node that answers, until all have been read. */
@@ -194,6 +194,7 @@ class StoreTest {
   async #access(client: Client, node: Endpoint, key: string, isWrite: boolean): Promise<boolean> {
     let target: Target | undefined = node;
     for (let hops = 0; target !== undefined && hops <= MOST_REDIRECTS; hops++) {
+      if (isWrite && !(await this.#permitWrite(client, target))) return false;
       const common = { key, node: target.host, start: this.#world.now(), end: Infinity };
       const write = isWrite && { ...common, f: 'put' as const, value: String(++this.#lastValue) };
       if (write) this.#history.push(write);

@@ -47,8 +47,10 @@ export class RecoveryChecks {
     read: (key: string) => Promise<boolean>,
   ): Promise<boolean> {
     const node = this.#run.nodes.find(({ name }) => name === host);
+    // A redirect can give an address.
+    if (node === undefined) return true;
     // A connection to a node without power waits for its restart.
-    if (node?.isRunning !== true) return false;
+    if (!node.isRunning) return false;
     const state = this.#states.get(host) ?? { lives: 1, attempts: 0, isBusy: false };
     this.#states.set(host, state);
     const { lives } = node;
