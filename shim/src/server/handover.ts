@@ -24,8 +24,11 @@ export interface Handover {
   listenAt(port?: PublishedPort): Promise<Address>;
   /** Precedes a restore that takes the place of a handover, so that a test sees only its own output. */
   clearLogs(): void;
-  /** As `snapshot`, but leaves most of the work to the result. */
-  capture(): Promise<() => Promise<Snapshot>>;
+  /**
+   * As `snapshot`, but leaves most of the work to the result. With `isRaw`, that leaves crash recovery to each copy,
+   * which is cheaper for a single one.
+   */
+  capture(): Promise<(isRaw?: boolean) => Promise<Snapshot>>;
 }
 
 /** That of the published port, or else the one in its network. */

@@ -105,8 +105,8 @@ export class Instance<Options extends ServerOptions> {
     return await complete();
   }
 
-  /** Fixes the data of a snapshot. The result completes that, which may start another server. */
-  async capture(): Promise<() => Promise<SnapshotContents>> {
+  /** Fixes the data of a snapshot. The result completes that, which may start another server unless `isRaw`. */
+  async capture(): Promise<(isRaw?: boolean) => Promise<SnapshotContents>> {
     const { supervisor, recipe } = this;
     const heritage = this.#heritage();
     const saving = recipe.save?.(supervisor.running) ?? Promise.resolve({ files: {} });
@@ -122,8 +122,10 @@ export class Instance<Options extends ServerOptions> {
     const freezing = supervisor.freeze(saved === 'recover' ? {} : saved.files);
     const contents = { ...heritage, disk: await supervisor.inTime('the snapshot', freezing) };
     // Each copy can recover by itself, if this one cannot start without the server's mounts.
-    return async () =>
-      saved === 'recover' ? await this.#recovered(contents).catch(() => contents) : contents;
+    return async (isRaw = false) =>
+      saved === 'recover' && !isRaw
+        ? await this.#recovered(contents).catch(() => contents)
+        : contents;
   }
 
   /** Resolves to whether the server is still an exact copy of the snapshot that it has last started from. */

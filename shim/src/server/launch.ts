@@ -44,9 +44,9 @@ export async function launch<Options extends ServerOptions>(
     turn = keepAlive(stopped).catch(() => undefined);
     return stopped;
   };
-  const capture = async (): Promise<() => Promise<Snapshot>> => {
+  const capture = async (): Promise<(isRaw?: boolean) => Promise<Snapshot>> => {
     const complete = await inTurn(() => instance.capture());
-    return () => keepAlive(complete()).then(snapshotOf);
+    return (isRaw) => keepAlive(complete(isRaw)).then(snapshotOf);
   };
   return {
     ...addressOf(instance),
