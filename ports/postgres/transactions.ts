@@ -5,6 +5,7 @@
 import { bytesOf } from 'backtab/server';
 import type { Transaction } from '../shared/directives.ts';
 import { searchable } from '../shared/lines.ts';
+import { RUN_THE_TOOL } from '../shared/listing.ts';
 import type { Step } from '../shared/scripts.ts';
 import { warnOnce } from '../shared/warnings.ts';
 import { codeOf, commandsOf } from './psql-commands.ts';
@@ -114,6 +115,7 @@ export function runOf(stage: Stage, mayDefer: boolean): Run {
   // Other commands may reconnect, or go on after an error.
   const command = commands.find(({ name }) => !/^(ir?|include\w*|copy|q?echo)$/.test(name));
   if (command !== undefined) warnOfFallback(step, `${filesOf(step)} has psql's \\${command.name}`);
+  if (step.unsplitBy !== undefined) warnOfOneQuery(stage, step.unsplitBy);
   if (step.transaction === undefined || command !== undefined) return withoutTransaction(stage);
   const code = texts.map(codeOf).join(';');
   const isAtomic = !CONTROL.test(code);
@@ -129,9 +131,27 @@ export function runOf(stage: Stage, mayDefer: boolean): Run {
   return { stage, before, after: ['COMMIT'], isAtomic };
 }
 
+/** A new value of an enum that the same text uses. */
+const USED_NEW_VALUE =
+  /\badd\s+value\s+(?:if\s+not\s+exists\s+)?('[^']*')[^]*?(?<!\b(?:before|after)\s+)\1/i;
+
+/** PostgreSQL runs a query of several statements in a transaction, unless that has its own `COMMIT`. */
+function warnOfOneQuery({ step, texts }: Stage, tool: string): void {
+  const code = texts.map(codeOf).join(';');
+  const usesValue = !CONTROL.test(code) && texts.some((text) => USED_NEW_VALUE.test(text));
+  const cause = FORBIDDEN.exec(code)?.[1] ?? (usesValue ? 'a new value of an enum' : undefined);
+  if (cause === undefined || statementsOf(code).length < 2) return;
+  warnOnce(
+    `${filesOf(step)} has ${cause} beside other statements, at which ${tool} fails, unlike init, because it sends them as one query; give it a migration of its own, and ${RUN_THE_TOOL}`,
+  );
+}
+
+const statementsOf = (code: string): string[] =>
+  code.split(';').filter((each) => each.trim() !== '');
+
 /** Whether a tool runs this code, which has a statement that allows no transaction, without a directive. */
 function runsUnasked({ needsNoDirective: where }: Transaction, code: string): boolean {
-  const statements = code.split(';').filter((each) => each.trim() !== '');
+  const statements = statementsOf(code);
   if (where === 'among such statements') return statements.every((each) => FORBIDDEN.test(each));
   return where === 'anywhere' || (where === 'alone' && statements.length === 1);
 }

@@ -4,6 +4,7 @@ import { editLines, LF, searchable } from './lines.ts';
 import { FolderError, RUN_THE_TOOL, type Listing } from './listing.ts';
 import { isOnlyUp } from './migrations.ts';
 import { withoutDownSections } from './sections.ts';
+import { hasUnmarkedBody } from './statements.ts';
 import type { Tool } from './tools.ts';
 
 /** The transaction that a migration tool would begin. */
@@ -17,7 +18,13 @@ export interface Transaction {
 export interface Part {
   readonly bytes: Uint8Array;
   readonly transaction?: Transaction | undefined;
+  /** The tool that sends it as one query, although a directive turns the transaction off. */
+  readonly unsplitBy?: string | undefined;
 }
+
+/** The directives of Liquibase and Atlas that end statements with something other than a semicolon. */
+const OWN_DELIMITER =
+  /(?<=^[ \t]*--[ \t]*)atlas:delimiter(?![ \t]+;\s*$)|endDelimiter(?<=^[ \t]*--\s*changeset\b.*)(?=:(?!"?;"?(\s|$)))/im;
 
 const isSql = (line: string): boolean => !/^\s*(--|$)/.test(line);
 
@@ -30,13 +37,16 @@ export async function partsOf(
 ): Promise<Part[]> {
   const up = (bytes: Uint8Array): Uint8Array =>
     isOnlyUp(path) || (tool && !tool.hasDownSections) ? bytes : withoutDownSections(bytes);
+  const text = await folder.text(path);
+  const [delimiter] = OWN_DELIMITER.exec(text) ?? [];
+  if (delimiter !== undefined)
+    folder.warn(`has ${path}, whose ${delimiter} init ignores; ${RUN_THE_TOOL}`);
   if (tool === undefined) return [{ bytes: up(script) }];
   const { name, transaction: scope, needsNoDirective } = tool;
   const file = tool.settings?.(path) ?? '';
   const settings = folder.paths.includes(file)
     ? (await folder.text(file)).replaceAll(/^\s+/gm, '')
     : '';
-  const text = await folder.text(path);
   const [refused] = tool.refused?.exec(tool.settings ? settings : text) ?? [];
   if (refused !== undefined)
     throw new FolderError(`has ${path}, whose ${refused} only ${name} can apply; ${RUN_THE_TOOL}`);
@@ -49,6 +59,10 @@ export async function partsOf(
     folder.warn(`has SQL before the up section of ${path}, which ${name} refuses; move it`);
   if (!tool.hasDownSections && hasDownSql(script))
     folder.warn(`has a down section in ${path}, which ${name} and init run; remove it`);
+  if (tool.cutsAtSemicolons && hasUnmarkedBody(searchable(up(script)), folder.server))
+    folder.warn(
+      `has a statement in ${path} that ${name} would cut at a semicolon and fail at, unlike init; enclose it in StatementBegin and StatementEnd, and ${RUN_THE_TOOL}`,
+    );
 
   const transaction = scope && { tool: name, scope, needsNoDirective };
   if (tool.header?.test(text) === false) return [{ bytes: script, transaction }];
@@ -58,7 +72,9 @@ export async function partsOf(
   return split(started, tool).map((part) => {
     const isOff = tool.noTransaction?.test(tool.settings ? settings : searchable(part));
     const bytes = withIncludes(withSemicolons(up(part), tool), path, tool);
-    return isOff === true ? { bytes } : { bytes, transaction };
+    return isOff === true
+      ? { bytes, unsplitBy: tool.sendsOneQuery && name }
+      : { bytes, transaction };
   });
 }
 

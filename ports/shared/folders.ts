@@ -1,19 +1,22 @@
 /** Decides what runs of a folder of migrations, and warns where that differs from its tool. */
-import { partsOf, type Part, type Transaction } from './directives.ts';
+import { partsOf, type Part } from './directives.ts';
 import { includedFiles } from './includes.ts';
 import { searchable } from './lines.ts';
-import { FolderError, type Listing } from './listing.ts';
+import { FolderError, RUN_THE_TOOL, type Listing } from './listing.ts';
 import {
   codeError,
   emptyError,
   hasVersion,
   innerFolder,
+  isDueCallback,
+  isNumbered,
   isOnlyDown,
   scriptsOf,
   SQL,
   withFlywayRules,
 } from './migrations.ts';
 import type { Folder, Place, Script } from './places.ts';
+import { residueOf } from './statements.ts';
 import { recognize, type Tool } from './tools.ts';
 import { warnOnce } from './warnings.ts';
 
@@ -36,9 +39,8 @@ interface Home extends Listing {
 }
 
 /** The scripts that run in one session. */
-export interface Session {
+export interface Session extends Omit<Part, 'bytes'> {
   readonly scripts: readonly Script[];
-  readonly transaction?: Transaction | undefined;
 }
 
 /** @throws FolderError if the folder cannot be loaded whole. */
@@ -70,6 +72,13 @@ export async function sessionsOf(root: Folder, options: FolderOptions): Promise<
     );
   }
   warnOfDifferences(home, others, included, options.skipUnnumbered);
+  const callbacks = chosen.filter(
+    (path) => !parts.has(path) && !included.has(path) && isDueCallback(path),
+  );
+  if (callbacks.length > 0)
+    home.warn(
+      `has ${namesOf(callbacks)}, which init takes for Flyway's callbacks, and does not run; ${RUN_THE_TOOL}`,
+    );
   // Atlas begins with its last checkpoint.
   const first = groups.findLastIndex(({ main }) =>
     /^-- atlas:checkpoint\b/m.test(texts.get(main) ?? ''),
@@ -77,18 +86,23 @@ export async function sessionsOf(root: Folder, options: FolderOptions): Promise<
   // A migration may run an earlier one again, but a script that includes them all is meant to run alone.
   const hasDriver = [...texts.keys()].every((path) => !isMigration(path) || included.has(path));
   const runs = (path: string): boolean => !included.has(path) || (isMigration(path) && !hasDriver);
-  return groups
-    .slice(Math.max(first, 0))
-    .filter(({ main }) => runs(main))
-    .flatMap(({ main, paths }) =>
-      (parts.get(main) ?? []).map((part) => ({
-        transaction: part.transaction,
-        scripts: paths.filter(runs).flatMap((path) => {
-          const each = path === main ? [part] : (parts.get(path) ?? []);
-          return each.map(({ bytes }) => ({ place: home.at(path), bytes }));
-        }),
-      })),
-    );
+  const running = groups.slice(Math.max(first, 0)).filter(({ main }) => runs(main));
+  warnOfSessions(
+    home,
+    running.flatMap(({ main }) =>
+      own.has(main) ? (parts.get(main) ?? []).map(({ bytes }) => [main, bytes] as const) : [],
+    ),
+  );
+  return running.flatMap(({ main, paths }) =>
+    (parts.get(main) ?? []).map((part) => ({
+      transaction: part.transaction,
+      unsplitBy: part.unsplitBy,
+      scripts: paths.filter(runs).flatMap((path) => {
+        const each = path === main ? [part] : (parts.get(path) ?? []);
+        return each.map(({ bytes }) => ({ place: home.at(path), bytes }));
+      }),
+    })),
+  );
 }
 
 function cached<T>(compute: (path: string) => T): (path: string) => T {
@@ -152,22 +166,60 @@ function warnOfDifferences(
   skipUnnumbered: boolean,
 ): void {
   const { tool } = home;
-  if (tool === undefined) return;
   const strays = others.filter((path) => !included.has(path));
-  if (strays.length > 0) {
+  if (tool !== undefined && strays.length > 0) {
     home.warn(
       `has ${namesOf(strays)}, which init runs although ${tool.name} would not; set the option skipUnnumbered to skip files without a number`,
     );
   }
   const used = new Set([...home.migrations, ...others, ...included]);
   const isExpected = (path: string): boolean =>
-    isOnlyDown(path) || tool.others?.test(path) === true || (skipUnnumbered && !hasVersion(path));
+    isOnlyDown(path) || tool?.others?.test(path) === true || (skipUnnumbered && !hasVersion(path));
   const skipped = home.paths.filter(
     (path) => SQL.test(path) && !used.has(path) && !isExpected(path),
   );
-  if (skipped.length > 0) {
+  if (tool !== undefined && skipped.length > 0) {
     home.warn(
       `has ${namesOf(skipped)}, which ${tool.name} would not run, so neither does init; to run such a file, give it to init after the folder, or else move it elsewhere`,
     );
+  }
+  // A file that is included from another folder may include further ones there.
+  const guessed = skipped.filter(
+    (path) => included.size === 0 || isNumbered(path) || !path.includes('/'),
+  );
+  if (tool === undefined && guessed.length > 0) {
+    home.warn(
+      `has ${namesOf(guessed)}, which init skips, guessing from the name that it is a down migration or none; rename such a file, with the ending .down.sql if it is one, move it elsewhere, or ${RUN_THE_TOOL}`,
+    );
+  }
+}
+
+/** Each migration has a new session here, and most tools keep one for all. */
+function warnOfSessions(
+  home: Home,
+  migrations: readonly (readonly [path: string, bytes: Uint8Array])[],
+): void {
+  const { tool, server } = home;
+  // PostgreSQL's loader keeps the session for such a transaction.
+  const isJoined = tool?.transaction === 'folder' && server === 'postgresql';
+  if (tool === undefined || tool.sessions === 'separate' || isJoined) return;
+  const residues = migrations.map(([path, bytes]) => ({
+    path,
+    ...residueOf(searchable(bytes), server),
+  }));
+  for (const [index, { path, setting, preset, tables }] of residues.slice(0, -1).entries()) {
+    const table = tables.find((name) =>
+      residues.slice(index + 1).some((later) => later.tables.includes(name)),
+    );
+    const [kept] = [tool.sessions === 'reset' ? undefined : setting, table].filter(
+      (each) => each !== undefined,
+    );
+    if (preset === undefined && kept === undefined) continue;
+    const effect =
+      preset === undefined ? `do not keep its ${kept}` : `get its default of ${preset}`;
+    home.warn(
+      `has ${path}, after which init's new sessions ${effect}, unlike the single session of ${tool.name}; ${RUN_THE_TOOL}`,
+    );
+    return;
   }
 }

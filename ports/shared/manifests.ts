@@ -105,6 +105,8 @@ const PROPERTY = /\bproperty\b[^]*?\bname["']?\s*[:=]\s*["']?([\w.-]+)/g;
 /** What may skip or move a change. */
 const CONDITION = /\b(preConditions|context(Filter)?|labels|runOrder)(?=[\s>]|"?\s*[:=])/;
 
+const OWN_DELIMITER = /\bendDelimiter(?="?\s*[:=](?!\s*["']?;["'\s]))/;
+
 function withoutAsides(changelog: string, text: string): string {
   if (/\.ya?ml$/i.test(changelog)) return withoutYamlAsides(text);
   if (!/\.json$/i.test(changelog)) return text.replaceAll(ASIDE_IN_XML, ' ');
@@ -155,11 +157,13 @@ async function includesOf(folder: Listing, changelog: string): Promise<string[]>
       `has ${changelog}, whose ${other} only Liquibase can apply; ${RUN_THE_TOOL}`,
     );
   }
-  const [condition] = CONDITION.exec(whole.replaceAll(COMMENT, ' ')) ?? [];
-  if (condition !== undefined)
-    folder.warn(
-      `has ${changelog}, whose ${condition} init ignores; if it matters, ${RUN_THE_TOOL}`,
-    );
+  for (const form of [CONDITION, OWN_DELIMITER]) {
+    const [ignored] = form.exec(whole.replaceAll(COMMENT, ' ')) ?? [];
+    if (ignored !== undefined)
+      folder.warn(
+        `has ${changelog}, whose ${ignored} init ignores; if it matters, ${RUN_THE_TOOL}`,
+      );
+  }
   const paths = folder.paths.filter((path) => SQL.test(path) || STRUCTURED.test(path)).sort();
   return [...text.matchAll(INCLUDED)].flatMap(([, key, ...forms]) => {
     const named = forms.join('').replace(/^classpath\*?:/, '');

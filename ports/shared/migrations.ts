@@ -43,6 +43,12 @@ export const isOnlyDown = (path: string): boolean =>
 export const isFlyways = (path: string): boolean =>
   !isOnlyDown(path) && [FLYWAY, UNDESCRIBED, CALLBACK].some((form) => form.test(baseOf(path)));
 
+/** Whether a script has the name of a callback, other than for Flyway's other commands or for a failure. */
+export function isDueCallback(path: string): boolean {
+  const [, event] = CALLBACK.exec(baseOf(path)) ?? [];
+  return event !== undefined && !/Clean|Undo|Info|Repair|Baseline|Error/.test(event);
+}
+
 /** The error for a folder with these paths, which has nothing to run. */
 export function emptyError(all: readonly string[]): Error {
   const code = all.find((path) => !/(^|\/)\./.test(path) && CODE.test(baseOf(path)));

@@ -34,6 +34,12 @@ export interface Tool {
   readonly needsNoDirective?: 'alone' | 'among such statements' | 'anywhere';
   /** The directive that turns the transaction off, in a migration or in its `settings`. */
   readonly noTransaction?: RegExp;
+  /** Whether it sends a migration as one query also with that directive, which PostgreSQL makes a transaction. */
+  readonly sendsOneQuery?: true;
+  /** Whether it ends a statement at each line that ends in a semicolon, unless a directive encloses the statement. */
+  readonly cutsAtSemicolons?: true;
+  /** By default, all migrations share a session. With `reset`, each gets the settings with which that began. */
+  readonly sessions?: 'reset' | 'separate';
   /** The path of the file with a migration's settings. */
   readonly settings?: (path: string) => string;
   readonly hasDownSections?: true;
@@ -193,6 +199,7 @@ const tools: readonly Tool[] = [
     },
     list: plannedFiles,
     others: /^verify\//,
+    sessions: 'separate',
   },
   {
     name: 'graphile-migrate',
@@ -204,6 +211,7 @@ const tools: readonly Tool[] = [
     others: /^(?!committed\/|current\/)/,
     transaction: 'file',
     noTransaction: /^--!\s*no-transaction\b/m,
+    sendsOneQuery: true,
     include: GRAPHILE_INCLUDE,
   },
   {
@@ -240,6 +248,7 @@ const tools: readonly Tool[] = [
     transaction: 'file',
     noTransaction: /^--\s*migrate:up\b.*[ \t]transaction:false\b/m,
     hasDownSections: true,
+    sendsOneQuery: true,
     strictStart: DBMATE_UP,
     doubtful: [
       /^--\s*migrate:up\b(?![^]*?^--\s*migrate:down\b)/m,
@@ -255,6 +264,7 @@ const tools: readonly Tool[] = [
     transaction: 'file',
     noTransaction: /^--\s*\+goose\s+no transaction/im,
     hasDownSections: true,
+    cutsAtSemicolons: true,
     strictStart: GOOSE_UP,
     statementEnd: /^--\s*\+goose\s+StatementEnd.*/i,
     // Only a variable before the end of the section matters.
@@ -269,6 +279,7 @@ const tools: readonly Tool[] = [
     transaction: 'file',
     noTransaction: /^-- \+migrate\s+Up\b.*[ \t]notransaction\b/m,
     hasDownSections: true,
+    cutsAtSemicolons: true,
     start: SQL_MIGRATE_UP,
     statementEnd: /^-- \+migrate\s+StatementEnd.*/,
   },
@@ -280,6 +291,7 @@ const tools: readonly Tool[] = [
     version: NUMBER,
     transaction: 'file',
     noTransaction: TERN_DIRECTIVE,
+    sessions: 'reset',
     hasDownSections: true,
     refused:
       /\{\{(?<!^[ \t]*--.*)-?\s*(\.[a-z]|(template|env|if|range|install_snapshot)\s).*?\}\}/im,
@@ -299,6 +311,7 @@ const tools: readonly Tool[] = [
     transaction: 'file',
     needsNoDirective: 'among such statements',
     noTransaction: /^executeInTransaction\s*=\s*false/im,
+    sessions: 'reset',
     settings: (path) => `${path}.conf`,
     ignored: /^shouldExecute(?=\s*=(?!\s*true\s*$))/im,
     doubtful: [/\$\{[\w:.-]+\}/, `but init replaces no placeholders; ${RUN_THE_TOOL}`],
@@ -315,6 +328,7 @@ const tools: readonly Tool[] = [
     version: /^[^_/]+/,
     transaction: 'file',
     noTransaction: /^run_in_transaction\s*=\s*false/m,
+    sendsOneQuery: true,
     settings: (path) => `${folderOf(path)}/metadata.toml`,
   },
   {
@@ -343,6 +357,7 @@ const tools: readonly Tool[] = [
     transaction: 'file',
     needsNoDirective: 'anywhere',
     noTransaction: /^-- pg-delta: transaction=false/,
+    sessions: 'reset',
   },
   {
     name: 'sqlx',
@@ -356,6 +371,7 @@ const tools: readonly Tool[] = [
     version: NUMBER,
     transaction: 'file',
     noTransaction: SQLX_DIRECTIVE,
+    sendsOneQuery: true,
   },
   {
     name: 'golang-migrate',

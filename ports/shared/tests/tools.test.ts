@@ -101,6 +101,7 @@ const cases: Record<string, [Record<string, string>, string, RegExp?]> = {
   'dependencies beside down migrations that yoyo does not know': [
     { ...folderOf('9_a.sql 9_a_down.sql'), '10_b.sql': '-- depends: 9_a\n' },
     '9_a.sql 10_b.sql',
+    /^.*has 9_a_down\.sql, which init skips.*$/,
   ],
   'changesets that exclude other servers': [
     { '1.sql': `${CHANGESET} dbms:!h2,!oracle\n--changeset me:2 dbms:"!h2, postgresql"\n` },
@@ -380,4 +381,45 @@ test("SQL outside Liquibase's changesets runs only in a file without its header"
 test("graphile-migrate's includes apply before its first commit", async () => {
   const files = { 'current.sql': '--!include a.sql', 'fixtures/a.sql': '' };
   assert.deepEqual(await textsOf(files), ['\\ir fixtures/a.sql']);
+});
+
+test('a folder loads with a warning where its tool would fail or differ', async () => {
+  const dbmate = (sql: string) => ({
+    '1_a.sql': `-- migrate:up\n${sql}\n-- migrate:down\n`,
+    '2_b.sql': DBMATE,
+  });
+  const body =
+    'CREATE FUNCTION f() RETURNS int AS $$\nBEGIN\n  RETURN 1;\nEND;\n$$ LANGUAGE plpgsql;\n';
+  const folders: [Record<string, string>, RegExp?][] = [
+    [
+      folderOf('1_add_comments.sql 1_add_thumbs_down.sql'),
+      /1_add_thumbs_down\.sql, which init skips/,
+    ],
+    [{ '1_a.sql': `-- +goose Up\n${body}` }, /goose would cut/],
+    [{ '1_a.sql': "-- +migrate Up\nSELECT 'a;\nb';" }, /sql-migrate would cut/],
+    [
+      {
+        '1_a.sql': `-- +goose Up\n-- it's;\n-- +goose StatementBegin\n${body}-- +goose StatementEnd\n-- +goose Down\n${body}`,
+      },
+    ],
+    [dbmate('ALTER DATABASE app SET search_path = app;'), /get its default of search_path/],
+    [
+      dbmate("SELECT pg_catalog.set_config('search_path', '', false);"),
+      /do not keep its search_path/,
+    ],
+    [dbmate('SET ROLE app;'), /do not keep its role/],
+    [
+      dbmate(
+        "SET lock_timeout = '1s'; SET LOCAL ROLE a; SET search_path = a; UPDATE t SET b = 1; RESET search_path;",
+      ),
+    ],
+    [{ '1_a.sql': `${CHANGESET} endDelimiter:/\n` }, /whose endDelimiter/],
+    [{ '1_a.sql': `${CHANGESET} endDelimiter:;\n` }],
+    [{ '1_a.sql': '-- atlas:delimiter //\n' }, /whose atlas:delimiter/],
+    [folderOf('V1__a.sql beforeValidate.sql afterClean.sql'), /has beforeValidate\.sql, which/],
+  ];
+  for (const [files, warned] of folders) {
+    await order(files);
+    assert.match(warnings(), warned ? new RegExp(`^.*${warned.source}.*option migrate.*$`) : /^$/);
+  }
 });
