@@ -73,6 +73,34 @@ const applications = madeBy(
 /** Resolves to the directory with `NAME/site` of each application. It builds them first, which only a benchmark needs. */
 export const previousApplications = (): Promise<string> => applications.make();
 
+/** The release beside which `make bench` measures the start of a test run. */
+export const TESTS_BASELINE = 'e8b1e9a';
+
+/** Only its JavaScript, which takes seconds to build. The package gets the list of its files from `./assets.js`. */
+const testRuntime = madeBy(
+  TESTS_BASELINE,
+  `ln -s "$CHECKOUT/node_modules" node_modules
+  PATH="$PWD/node_modules/.bin:$PATH"
+  node shim/generate/main.ts
+  node release/bundling/build-package.ts
+  mkdir -p "$OUT/backtab/"{build,cli,shim}
+  cp -R --parents backtab package.json cli/launcher.mjs build/cli shim/dist shim/package.json "$OUT/backtab"
+  node --input-type=module -e "
+    import { bundle } from './release/bundling/bundle.ts';
+    import { nodeModule } from './release/bundling/node-bundle.ts';
+    const assets = () => ({ path: './assets.js', external: true });
+    await bundle({
+      ...nodeModule,
+      entryPoints: ['ports/postgres-18/server.ts'],
+      external: ['node:*', 'backtab', '*/client.ts'],
+      outfile: process.env.OUT + '/node.js',
+      plugins: [{ name: 'assets', setup: (it) => it.onResolve({ filter: /assets.ts/ }, assets) }],
+    });"`,
+);
+
+/** Resolves to the directory with that release's `backtab`, and `node.js` of its PostgreSQL. It builds them first. */
+export const previousTestRuntime = (): Promise<string> => testRuntime.make();
+
 /** The directory with hello.wasm, file-server.wasm and the tarballs of `backtab` and Redis. */
 export const previousRelease = (): string => packages.directory();
 

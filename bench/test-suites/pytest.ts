@@ -8,7 +8,10 @@ import { PACKAGE, TABLES, type Suite } from './project.ts';
 /** How a test keeps its rows from the next one. */
 export type Isolation = 'database' | 'rollback';
 
-const testFile = (count: number, isolation: Isolation): string => `import os, psycopg2, pytest
+export const pytestFile = (
+  count: number,
+  isolation: Isolation,
+): string => `import os, psycopg2, pytest
 
 @pytest.mark.parametrize("index", range(${count}))
 def test(index):
@@ -52,7 +55,7 @@ def database():
     admin.execute("drop database test")
 `;
 
-function fixtureOfGuide(): string {
+export function fixtureOfGuide(): string {
   const blocks = blocksOf(join(root, 'docs/guide/any-language.md'));
   return (
     blocks.find(({ file }) => file === 'conftest.py')?.text ??
@@ -71,14 +74,14 @@ export function pytestSuite(
   strategy = 'wal_log',
 ): Suite {
   const suite = (fixtures: string, ...wrapper: string[]): Suite => ({
-    files: { 'test_all.py': testFile(count, isolation), 'conftest.py': fixtures },
+    files: { 'test_all.py': pytestFile(count, isolation), 'conftest.py': fixtures },
     command: [...wrapper, '/usr/bin/python3', '-m', 'pytest', '-q'],
     success: new RegExp(`^${count} passed`, 'm'),
   });
   const isFresh = isolation === 'database';
   if (server !== undefined)
     return suite(migrating(server) + (isFresh ? copying(server, strategy) : ''));
-  const tool = [process.execPath, join(root, 'backtab')];
+  const tool = [process.execPath, '../node_modules/backtab/backtab'];
   const servers = [PACKAGE, 'scheme=postgresql', 'migrations=schema.sql'];
   return suite(isFresh ? fixtureOfGuide() : '', ...tool, 'with', ...servers, '--');
 }
