@@ -9,14 +9,13 @@ import { thisPlatform } from '../../builder/platform.ts';
 import {
   compileFile,
   enableFeatures,
+  prepareQuickStart,
   runtimeName,
   runtimeProblem,
   storeCodeIn,
 } from '../../shim/src/tool.ts';
 
 function enableCodeCache(): void {
-  // Stored code has no counters for coverage.
-  if (process.env['NODE_DISABLE_COMPILE_CACHE'] || process.env['NODE_V8_COVERAGE']) return;
   try {
     storeCodeIn(join(thisPlatform().cacheDirectory, 'bytecode'));
   } catch {
@@ -36,6 +35,7 @@ function startRun(): void {
   run((id: string) => load(id.startsWith('file:') ? fileURLToPath(id) : id), file, store);
 }
 
-enableCodeCache();
+if (process.argv[2] === 'with') prepareQuickStart();
+else enableCodeCache();
 if (process.argv[2] === 'run') startRun();
 else await import(new URL('./commands.mjs', import.meta.url).href);

@@ -115,10 +115,7 @@ const nodeRuntime = await Promise.all([
   bundle({
     ...forRunners,
     ...forTool,
-    entryPoints: {
-      'test-pool': `${RUNNERS}/pool/main.ts`,
-      'test-pool-watchdog': `${RUNNERS}/pool/watchdog.ts`,
-    },
+    entryPoints: { 'test-pool': `${RUNNERS}/pool/main.ts` },
     outExtension: { '.js': '.mjs' },
   }),
   // They run outside a test's realm, and have to start quickly.
@@ -126,7 +123,7 @@ const nodeRuntime = await Promise.all([
     ...forRunners,
     ...nodeScript,
     inject: [],
-    entryPoints: runnerFiles('test-child', 'guard/dead-end-thread'),
+    entryPoints: { ...runnerFiles('test-child', 'guard/dead-end-thread'), 'test-pool-watchdog': `${RUNNERS}/pool/watchdog.ts` },
   }),
   ...[nodeModule, nodeScript].map((format) =>
     bundle({ ...forRunners, ...format, entryPoints: { 'test-node': `${RUNNERS}/index.ts` } }),

@@ -63,6 +63,7 @@ export { stackLock, takeTurn, watchPage } from './sharing/turn.ts';
 export { loadTerminals } from './prompt/terminal/load.ts';
 export { wordsOf } from './prompt/words.ts';
 
+export { observerOf } from './server/observer.ts';
 export { replaceFile } from './server/replace-file.ts';
 export { decodeSnapshot } from './server/snapshot-file.ts';
 
@@ -169,12 +170,23 @@ export { expander, type ServerAddress } from './stack/variables.ts';
 
 export type { ServerPlan } from './test-runners/configuration.ts';
 export { clientVariables } from './test-runners/native-clients/environment.ts';
-export { migrateAll, templatesOf, type Original } from './test-runners/pool/migrations.ts';
+export { targetOf } from './test-runners/pool/environment.ts';
+export {
+  firstOptions,
+  migrateAll,
+  newTemplates,
+  templatesOf,
+  type Original,
+} from './test-runners/pool/migrations.ts';
 export { notify, takeNotices } from './test-runners/pool/notices.ts';
 export { Pool, type Loan } from './test-runners/pool/pool.ts';
-export { RULES_VARIABLE } from './test-runners/socket-rules.ts';
+export { prepareQuickStart } from './test-runners/pool/quick-start.ts';
+export { Reuse } from './test-runners/pool/reuse.ts';
+export { GUARD_SWITCH, RULES_VARIABLE } from './test-runners/socket-rules.ts';
 export { readSettings } from './test-runners/variables/settings.ts';
-export { withOwnVariables } from './test-runners/own-variables.ts';
+export { asWords, reportStrays } from './test-runners/variables/strays.ts';
+export { printProminently, unusedWarning } from './test-runners/variables/unused.ts';
+export { withOwnOptions } from './test-runners/own-options.ts';
 
 export type { NativeCommand, NativeProcess, NativeStream } from './wasi/exec/native-process.ts';
 export { mainModuleOf, type ModulePlace } from './wasi/processes/image.ts';

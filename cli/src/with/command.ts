@@ -5,7 +5,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { constants, tmpdir } from 'node:os';
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import { clientVariables, exitNow, notify, readSettings } from '../../../shim/src/tool.ts';
+import {
+  clientVariables,
+  exitNow,
+  notify,
+  readSettings,
+  Reuse,
+  targetOf,
+} from '../../../shim/src/tool.ts';
 import { givenServers, givingServers } from '../../../builder/build-runner/given-servers.ts';
 import { Gateways } from '../browser/client/gateways.ts';
 import { errorCode, fileProblem, ToolError, toolStatus } from '../../../builder/errors.ts';
@@ -17,6 +24,7 @@ import { report } from '../common/output/report.ts';
 import { Admission } from './admission.ts';
 import { serve, type HttpInterface } from './http.ts';
 import { Leases } from './leases.ts';
+import { checkVariables, expectClients } from './own-database.ts';
 import { preparePool, reportNotices } from './pool.ts';
 import { planServer, startAll, stopAll, watch, type Started } from './servers.ts';
 import { spawnCommand } from './spawn-command.ts';
@@ -49,9 +57,13 @@ export async function runWith(words: readonly string[], options: WithOptions): P
   let status: number = toolStatus.failure;
   try {
     const planning = requests.map((request) => planServer(request, options.log ?? false));
-    await startAll(await Promise.all(planning), servers);
-    const lend = await preparePool(servers, temporaryDirectory);
-    const leases = new Leases(lend, new Admission(options.maxLeases));
+    const planned = await Promise.all(planning);
+    const reuse = await Reuse.open(planned, process.cwd());
+    await startAll(planned, reuse, servers);
+    checkVariables(servers);
+    const lender = await preparePool(servers, reuse, temporaryDirectory);
+    reuse.close();
+    const leases = new Leases(lender.lend, new Admission(options.maxLeases));
     http = await serve((call) => leases.answer(call));
     const unwatch = watch(servers);
     restoreTerminalAtExit();
@@ -59,9 +71,12 @@ export async function runWith(words: readonly string[], options: WithOptions): P
     reportNotices();
     const forNodes = await admitNodes(servers, Object.keys(variables), gateways);
     const env = { ...process.env, ...variables, ...forNodes, BACKTAB_URL: http.url };
+    const warnIfUnused = await expectClients(servers, lender);
     status = await statusOf(() => (child = spawnCommand(program, args, env)), program);
+    const hasRun = child?.pid !== undefined;
     child = undefined;
     unwatch();
+    if (hasRun) await warnIfUnused();
   } finally {
     // The leased servers are in memory, and end with this process.
     http?.close();
@@ -78,9 +93,11 @@ function temporaryDirectory(): string {
 }
 
 function variablesOf(servers: readonly Started[]): NodeJS.ProcessEnv {
-  const targets = servers.map(({ plan, server: { url, env } }) => ({ ...plan, url, env }));
   const settings = readSettings(process.env, process.cwd());
-  return clientVariables(targets, settings, { directory: temporaryDirectory, warn: notify });
+  return clientVariables(servers.map(targetOf), settings, {
+    directory: temporaryDirectory,
+    warn: notify,
+  });
 }
 
 /** Lets the programs that the command runs with backtab reach the servers, and those of an outer `with`. */

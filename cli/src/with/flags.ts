@@ -36,7 +36,9 @@ export function withCommand(ended: Ended): Command {
         '  KEY.MEMBER=TEXT   one member of an object, also with =@ and :=',
       "The data is in memory, unless a server has the option disk=NAME. Each server's URL is also in " +
         'a variable of its own, such as POSTGRES_18_URL. variables.DB_PORT={port} sets another one.',
-      "migrations=PATH loads SQL files, and migrate='COMMAND' runs your own tool. With POST " +
+      'strict=true stops the run if a variable that is not replaced points at another server of the same kind.',
+      "migrate='COMMAND' runs your own migration tool, and migrations=PATH loads SQL files. reuse=true keeps " +
+        'the result for later runs, until a file of migrations or of watch=PATH changes. With POST ' +
         '$BACKTAB_URL/leases, a test gets fresh servers of its own, with resets, a clock and faults.',
     ],
     manual: 'reference/cli.md#with',

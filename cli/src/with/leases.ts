@@ -7,10 +7,12 @@ import { RULES_VARIABLE, uncheckedFields, type Loan } from '../../../shim/src/to
 import type { Admission } from './admission.ts';
 import { watchHolder } from './holder.ts';
 import { Refusal, type Call } from './http.ts';
+import { reportNotices } from './pool.ts';
 
 /** The paths below a lease, each with the names of its method's arguments. */
 const actions = new Map<string, readonly string[]>([
   ['reset', []],
+  ['seed', []],
   ['clock/set', ['time']],
   ['clock/advance', ['ms']],
   ['faults/dropConnections', []],
@@ -148,7 +150,8 @@ async function act(
     if (name !== (server ?? name)) continue;
     // A reset would start a closed seat again, which nothing would stop.
     signal.throwIfAborted();
-    if (action === 'reset') await seat.beginTest();
+    if (action === 'reset') await seat.resetLease().finally(reportNotices);
+    else if (action === 'seed') await seat.seedLease();
     else if (methods.includes(method)) await seat.call(method, Object.values(args));
     else throw new Refusal(409, `${name} has no method ${method}`);
   }

@@ -1,14 +1,16 @@
 /** The servers that the command of `backtab with` finds in its variables. */
 import { existsSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import {
+  firstOptions,
   hasOption,
   hasOwnShared,
   importServer,
   isForeign,
-  withOwnVariables,
+  withOwnOptions,
   type FoundPackage,
   type Original,
+  type Reuse,
   type ServerPlan,
 } from '../../../shim/src/tool.ts';
 import { messageOf, ToolError } from '../../../builder/errors.ts';
@@ -21,7 +23,9 @@ const LAST_LINES = 20;
 
 /** A server that has not started yet. */
 export interface Planned extends Omit<Original, 'server'> {
-  /** Whether it has `migrations` or `migrate`. */
+  /** The path of its package's module. */
+  readonly file: string | undefined;
+  /** Whether it has `migrations`, `migrate` or `reuse`. */
   readonly isMigrated: boolean;
   /** Whether the option `shared` is its package's own. */
   readonly hasOwnShared: boolean;
@@ -36,10 +40,10 @@ export type Started = Planned & Original;
  */
 export async function planServer(request: ServerRequest, log: boolean): Promise<Planned> {
   try {
-    const { module } = await importServer(request.name);
+    const { module, file } = await importServer(request.name);
     // cast: the package checks the options.
     const start = module.start.bind(module) as unknown as Original['start'];
-    return { start, ...planOf(request, module, log) };
+    return { start, file, ...planOf(request, module, log) };
   } catch (error) {
     throw new ToolError(messageOf(error));
   }
@@ -49,7 +53,7 @@ function planOf(
   { name, options: { ...options } }: ServerRequest,
   module: FoundPackage['module'],
   log: boolean,
-): Omit<Planned, 'start'> {
+): Omit<Planned, 'start' | 'file'> {
   const take = (key: string): unknown => {
     const value = options[key];
     // A user's module may have an option of this name.
@@ -58,44 +62,48 @@ function planOf(
     Reflect.deleteProperty(options, key);
     return value;
   };
-  const [migrations, migrate] = [take('migrations'), take('migrate')];
+  const [migrations, migrate, watched = []] = [take('migrations'), take('migrate'), take('watch')];
   if (migrate !== undefined && (typeof migrate !== 'string' || migrate.trim() === ''))
     throw new Error(`${name}: migrate takes one shell command; join several with &&`);
   if (migrations !== undefined) {
     if (hasOption(module, 'init') === false)
       throw new Error(`${name} cannot load migrations; give it a command, with migrate=COMMAND`);
-    const files = [migrations].flat().map((each) => locate(name, each));
+    const files = [migrations].flat().map((each) => locate(name, 'migrations', each));
     options['init'] = [options['init'] ?? [], files].flat();
   }
-  const plan: ServerPlan = {
+  const given: ServerPlan = {
     name,
     options: { ...options, ...(log && { log: logAs(name) }) },
     migrate,
     inputs: [],
+    watch: [watched].flat().map((each) => fileURLToPath(locate(name, 'watch', each))),
     fresh: 'test',
   };
+  const plan = withOwnOptions(given, module, [name]);
   return {
-    plan: withOwnVariables(plan, module, [name]),
-    isMigrated: (migrations ?? migrate) !== undefined,
+    plan,
+    isMigrated: (migrations ?? migrate) !== undefined || plan.reuse === true,
     hasOwnShared: hasOwnShared(name, module),
   };
 }
 
-function locate(name: string, path: unknown): URL {
+function locate(name: string, key: string, path: unknown): URL {
   if (path instanceof URL) return path;
   if (typeof path === 'string' && existsSync(path)) return pathToFileURL(path);
-  throw new Error(
-    `${name}: migrations: ${JSON.stringify(path)} is no file or folder; check the path`,
-  );
+  throw new Error(`${name}: ${key}: ${JSON.stringify(path)} is no file or folder; check the path`);
 }
 
 /** Adds the servers that start to `started`, in order, also if another one fails. */
-export async function startAll(planned: readonly Planned[], started: Started[]): Promise<void> {
+export async function startAll(
+  planned: readonly Planned[],
+  reuse: Reuse,
+  started: Started[],
+): Promise<void> {
   const results = await Promise.allSettled(
     planned.map(async (each) => {
       try {
         // cast: a user's own function may forget to return the server.
-        const server = (await each.start({ ...each.plan.options })) as
+        const server = (await each.start(firstOptions(each.plan, reuse))) as
           | Started['server']
           | undefined;
         if (server === undefined) throw new Error('its function "start" returned no server');

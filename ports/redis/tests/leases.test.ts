@@ -20,6 +20,14 @@ const release = ({ lease }: Lease) => post(lease, 'DELETE');
 const redis = async ({ url }: { url: string }, ...words: string[]): Promise<string> =>
   (await run('redis-cli', ['-u', url, ...words])).stdout.trim();
 
+test('the first reset says that it has discarded writes', async () => {
+  const lease = await tool.lease();
+  tool.expected.push(/the first reset of a lease discarded writes.*seed/);
+  await redis(lease, 'INCR', 'n');
+  await post(`${lease.lease}/reset`);
+  await release(lease);
+});
+
 test('more clients than the limit each get the data of one migration', async () => {
   assert.equal(await redis({ url: tool.shared }, 'INCR', 'n'), '2');
   const client = async (): Promise<void> => {
@@ -32,8 +40,10 @@ test('more clients than the limit each get the data of one migration', async () 
   assert.equal(readFileSync(join(project.directory, 'migrations.log'), 'utf8'), '1\n');
 });
 
-test('a reset undoes writes, the clock and faults', async () => {
+test('a reset undoes writes, the clock and faults, but not a seed', async () => {
   const lease = await tool.lease();
+  await redis(lease, 'SET', 'seeded', 'yes');
+  await post(`${lease.lease}/seed`);
   const day = async () => new Date(parseInt(await redis(lease, 'TIME')) * 1000).toISOString();
   await post(`${lease.lease}/clock/set?time=2001-01-01T00:00:00+12:00`);
   await post(`${lease.lease}/clock/advance?ms=86400000&server=redis`);
@@ -44,7 +54,11 @@ test('a reset undoes writes, the clock and faults', async () => {
   await post(`${lease.lease}/reset`);
   assert.doesNotMatch(await day(), /^2001/);
   assert.deepEqual([await redis(lease, 'INCR', 'n'), await redis(lease, 'SAVE')], ['2', 'OK']);
+  assert.equal(await redis(lease, 'GET', 'seeded'), 'yes');
   await release(lease);
+  const next = await tool.lease();
+  assert.equal(await redis(next, 'GET', 'seeded'), '');
+  await release(next);
 });
 
 test('a time that looks like Unix seconds gets a warning', async () => {

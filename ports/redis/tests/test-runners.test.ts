@@ -132,7 +132,7 @@ test('a mistake in the configuration is named before anything starts', () => {
     [{ redis: { migrations: [7] } }, /servers\.redis\.migrations\[0\]: expected a path or a URL/],
     [{ redis: { migrations: '/nowhere' } }, /migrations: \/nowhere does not exist/],
     [{ redis: { fresh: 'suite' } }, /servers\.redis\.fresh: expected/],
-    [{ redis: { config: { x: new Blob() } } }, /servers\.redis\.config\.x: this cannot be sent/],
+    [{ redis: { config: { x: new Map() } } }, /servers\.redis\.config\.x: this cannot be sent/],
   ];
   for (const [servers, message] of mistakes) assert.throws(() => forJest({ ...servers }), message);
   assert.throws(() => forJest({ redis: {} }, { projects: [] }), /call forJest in each project/);

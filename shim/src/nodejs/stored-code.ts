@@ -3,26 +3,23 @@
  * runs, and so lacks the functions that are compiled at their first call, which are most of a start.
  */
 import * as fs from 'node:fs';
-import { basename, dirname, isAbsolute, join } from 'node:path';
+import { basename, isAbsolute, join } from 'node:path';
 import { Script, type ScriptOptions } from 'node:vm';
-import { getEnvironmentData, setEnvironmentData, threadId } from 'node:worker_threads';
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { crc32 } from 'node:zlib';
+import { readCacheFile, writeCacheFile } from './cache-files.ts';
 import { runtimeName } from './runtime-name.ts';
 
 /** The key under which threads inherit the directory. */
 const DIRECTORY = 'backtab.stored-code';
 
-const MAX_FILES = 16;
-const CHECKSUM_BYTES = 4;
-
-/** Those of `.cache/backtab/bytecode`. A missing home directory stays missing. */
-const MAX_NEW_DIRECTORIES = 3;
-
-/** Enables the cache for this thread and those that it starts. Only the tool does so. */
+/** Enables the cache for this thread and those that it starts. Only the tool and the pool of `backtab/test` do so. */
 export function storeCodeIn(directory: string): void {
   // An empty HOME gives a path in the project, whose files must not run as code. In Bun and Deno,
   // `process.version` does not identify the engine.
   const isUsable = isAbsolute(directory) && runtimeName === 'node';
+  // Stored code has no counters for coverage.
+  if (process.env['NODE_DISABLE_COMPILE_CACHE'] || process.env['NODE_V8_COVERAGE']) return;
   setEnvironmentData(DIRECTORY, isUsable && directory);
 }
 
@@ -42,7 +39,8 @@ export function compileFile(
   const parts = [`(function (${parameters}) {`, fs.readFileSync(filename), '\n})'];
   const source = Buffer.concat(parts.map((it) => (typeof it === 'string' ? Buffer.from(it) : it)));
   const file = options.cachedData ? undefined : fileFor(filename, source);
-  const cachedData = file === undefined ? undefined : read(file);
+  // V8 trusts the code, so it must be intact, and not from another user.
+  const cachedData = file === undefined ? undefined : readCacheFile(file);
   const script = new Script(source.toString(), { filename, cachedData, ...options });
   let isStored = script.cachedDataRejected === false;
   const store = (): void => {
@@ -61,50 +59,10 @@ function fileFor(filename: string, source: Uint8Array): string | undefined {
   return join(directory, `${basename(filename)}-${place}-${crc32(source)}`);
 }
 
-/** V8 trusts the code, so it must be intact, and not from another user. */
-function read(file: string): Buffer | undefined {
-  let descriptor: number | undefined;
-  try {
-    descriptor = fs.openSync(file, 'r');
-    const { uid } = fs.fstatSync(descriptor);
-    if (uid !== (process.geteuid?.() ?? uid)) return undefined;
-    const bytes = fs.readFileSync(descriptor);
-    const code = bytes.subarray(0, -CHECKSUM_BYTES);
-    return bytes.readUInt32LE(code.length) === crc32(code) ? code : undefined;
-  } catch {
-    return undefined;
-  } finally {
-    if (descriptor !== undefined) fs.closeSync(descriptor);
-  }
-}
-
 function write(file: string, script: Script): void {
-  const [directory, draft] = [dirname(file), `${file}.${process.pid}.${threadId}`];
   try {
-    makeOwnDirectory(directory, MAX_NEW_DIRECTORIES);
-    // Otherwise each start would serialize its code in vain.
-    fs.accessSync(directory, fs.constants.W_OK);
-    const newestFirst = fs
-      .readdirSync(directory)
-      .map((name) => join(directory, name))
-      .sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
-    for (const old of newestFirst.slice(MAX_FILES - 1)) fs.unlinkSync(old);
-    const [code, checksum] = [script.createCachedData(), Buffer.alloc(CHECKSUM_BYTES)];
-    checksum.writeUInt32LE(crc32(code));
-    fs.writeFileSync(draft, Buffer.concat([code, checksum]), { mode: 0o600, flag: 'wx' });
-    fs.renameSync(draft, file);
+    writeCacheFile(file, () => script.createCachedData());
   } catch {
     // Without a cache, as in a read-only home, the next start only takes longer.
-  }
-}
-
-/** Under sudo, a directory of root's would lock the user out of their own cache. */
-function makeOwnDirectory(directory: string, levels: number): void {
-  const found = fs.statSync(directory, { throwIfNoEntry: levels === 0 });
-  if (found === undefined) {
-    makeOwnDirectory(dirname(directory), levels - 1);
-    fs.mkdirSync(directory);
-  } else if (process.geteuid?.() === 0 && found.uid !== 0) {
-    throw new Error(`${directory} belongs to another user`);
   }
 }

@@ -3,9 +3,10 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { classOf, isBlob, viewOf } from '../bytes.ts';
+import { isForeign } from '../common/package-name.ts';
 import { dictionary, JsonValue, list, oneOf, optional } from '../json.ts';
 import { runtimeProblem } from '../nodejs/engine.ts';
-import { readVariables } from './own-variables.ts';
+import { readVariables, withSwitches } from './own-options.ts';
 import type { Templates } from './variables/variables.ts';
 
 /** The server that a function in `migrate` gets. */
@@ -35,7 +36,18 @@ export interface TestServerOptions {
    * option of this name, it gets the value instead, which can then have any type.
    */
   readonly variables?: unknown;
-  /** The files and folders that `migrate` reads, for watch mode. The default is the whole project. */
+  /**
+   * If `true`, the run stops before `migrate` and the tests if a variable points at another server of this kind,
+   * and `variables` does not name it. By default that is a warning. A package's own option of this name wins.
+   */
+  readonly strict?: unknown;
+  /**
+   * If `true`, later runs begin with this run's migrated data, until backtab, the package, the options, a lock file,
+   * or a file of `migrations` or `watch` changes. With `migrate`, it needs `watch`. It is off by default, because
+   * migrations can read the clock. A package's own option of this name wins.
+   */
+  readonly reuse?: unknown;
+  /** The files and folders that `migrate` reads, for `reuse` and watch mode. In watch mode, the default is the whole project. */
   readonly watch?: string | URL | readonly (string | URL)[];
   /** Whether each test gets fresh data, which is the default, or only each file. */
   readonly fresh?: 'test' | 'file';
@@ -70,6 +82,8 @@ export interface ServerPlan {
   readonly inputs: readonly string[];
   readonly watch?: readonly string[] | undefined;
   readonly fresh: 'test' | 'file';
+  readonly reuse?: boolean | undefined;
+  readonly strict?: boolean | undefined;
 }
 
 /** All that a pool needs. The test files that have equal ones share it. */
@@ -126,7 +140,7 @@ export function planServers(servers: TestServers, root: string, origin: Origin):
     const init = [given['init'] ?? [], folders.map((each) => pathToFileURL(each))].flat();
     const options = { ...given, ...(folders.length > 0 && { init }) };
     const inputs: string[] = [];
-    return {
+    const plan: ServerPlan = {
       name,
       // cast: an object stays one.
       options: encode(new JsonValue(options, value.path), inputs) as ServerPlan['options'],
@@ -141,6 +155,8 @@ export function planServers(servers: TestServers, root: string, origin: Origin):
       watch: optional(paths)(value.below('watch', watch)),
       fresh: optional(oneOf('test', 'file'), 'test')(value.below('fresh', fresh)),
     };
+    // Only the pool knows the options of another's package.
+    return withSwitches(plan, ['servers', name], () => !isForeign(name));
   });
   if (plans.length === 0) throw all.error("name a server, as in { 'postgres-18': {} }");
   return plans;

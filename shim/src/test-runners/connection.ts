@@ -1,7 +1,8 @@
 /** A test file's connection to the pool. It keeps the process alive only while a request is in flight. */
 import { spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
-import { fileURLToPath } from 'node:url';
+import { resolve as resolvePath } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { threadId } from 'node:worker_threads';
 import { runtimeName } from '../nodejs/runtime-name.ts';
 import { codeOf } from '../thrown.ts';
@@ -18,7 +19,9 @@ import {
   type Lease,
   type Numbered,
   type Request,
+  type Usage,
 } from './protocol.ts';
+import { printProminently } from './variables/unused.ts';
 
 /** They keep the pool's garbage small, also if `NODE_OPTIONS` gives the runner a large heap. */
 function poolFlags(): string[] {
@@ -34,6 +37,16 @@ export const workerId = (): string => `${process.pid}/${threadId}`;
 /** Prints a warning of the pool. Projects silence `console`, or fail a test that uses it. */
 export function print(notice: string): void {
   process.stderr.write(`backtab: ${notice}\n`);
+}
+
+/** The pool and `migrate` run in the project's directory, which need not be the runner's. */
+function withAbsolutePreloads(options: string | undefined): string | undefined {
+  const preload =
+    /(?<=(?:^|\s)(-r|--require|--import|--(?:experimental-)?loader)(?:=|\s+))(?:"(\.\.?[\\/](?:[^"\\]|\\.)*)"|(\.\.?[\\/]\S*))/g;
+  return options?.replaceAll(preload, (_, flag: string, quoted?: string, bare?: string) => {
+    const path = resolvePath(quoted?.replaceAll(/\\(.)/g, '$1') ?? bare ?? '');
+    return JSON.stringify(/^-(r|-require)$/.test(flag) ? path : pathToFileURL(path).href);
+  });
 }
 
 /** Starts the pool of a configuration. Resolves when it listens, or has found that another one does. */
@@ -54,6 +67,7 @@ function startPool(configuration: string): Promise<void> {
       MALLOC_TRIM_THRESHOLD_: String(2 << 20),
       ...process.env,
       ...replacedIn(process.env),
+      NODE_OPTIONS: withAbsolutePreloads(process.env['NODE_OPTIONS']),
       NODE_TEST_CONTEXT: undefined,
       WATCH_REPORT_DEPENDENCIES: undefined,
       [INHERITED]: INHERITED,
@@ -88,7 +102,7 @@ export class Connection {
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
   #nextId = 0;
 
-  private constructor(socket: Socket, warn: typeof print) {
+  constructor(socket: Socket, warn: typeof print) {
     this.#socket = socket;
     this.closed = new Promise((resolve) => socket.on('close', () => resolve()));
     onMessage(socket, (answer: Numbered<Answer>) => {
@@ -142,6 +156,21 @@ export class Connection {
   /** Keeps the thread alive until the pool ends this connection. */
   hold(): void {
     this.#socket.ref();
+  }
+}
+
+/** Warns at the end of a run if its tests have not used the servers of a configuration. */
+export async function reportUnused(configuration: string): Promise<void> {
+  let socket: Socket | undefined;
+  try {
+    socket = await open(addressOf(configuration));
+    // cast: the answer to this request.
+    const usage = (await new Connection(socket, print).request({ type: 'report' })) as Usage;
+    if (usage.warning !== undefined && usage.reports === 1) printProminently(usage.warning);
+  } catch {
+    // No file has started the pool, or it has ended.
+  } finally {
+    socket?.destroy();
   }
 }
 

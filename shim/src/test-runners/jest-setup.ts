@@ -1,7 +1,7 @@
 /** The first of `setupFiles` that `forJest` adds. Jest awaits what such a file exports. */
 import { Connection } from './connection.ts';
 import { isGuardOff, REPLACED } from './guard/guard.ts';
-import { CONFIGURATION_KEY, OWNER_VARIABLE, TestFile } from './test-file.ts';
+import { CONFIGURATION_KEY, OWNER_VARIABLE, TestFile, withOwner } from './test-file.ts';
 
 export default async function setUp(): Promise<void> {
   const json: unknown = Reflect.get(globalThis, CONFIGURATION_KEY);
@@ -12,13 +12,10 @@ export default async function setUp(): Promise<void> {
   // The guard leaves one of two variables, unless it has not found Jest's runner or another one is in use.
   if (!(REPLACED in process.env) && !isGuardOff(process.env) && !isGuardOff(globalThis))
     process.stderr.write(
-      "backtab: this Jest or its runner is not guarded, so a test without forJest's set-up files can reach your own " +
-        "database; use a tested version with its default runner, or accept that with globals: { BACKTAB_TEST_GUARD: 'off' }\n",
+      "backtab: this Jest or its runner is not guarded, so a test without forJest's set-up files keeps your own " +
+        "variables and database; use a tested version with its default runner, or accept that with globals: { BACKTAB_TEST_GUARD: 'off' }\n",
     );
-  // cast: `forJest` has written it.
-  const given = JSON.parse(json) as object;
   const owner = Number(process.env[OWNER_VARIABLE] ?? process.pid);
-  const configuration = JSON.stringify({ ...given, owner });
-  const connection = await Connection.open(configuration);
+  const connection = await Connection.open(withOwner(json, owner));
   new TestFile(await connection.lease(), connection);
 }

@@ -6,10 +6,13 @@ import {
 } from 'node:worker_threads';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
 import { Connection, print, workerId } from './connection.ts';
+import { isGuardOff } from './guard/guard.ts';
 import { callingFiles, originOf } from './migrate-function.ts';
-import { addressOf, INHERITED, type Lease } from './protocol.ts';
+import { countFiles } from './node-test-files.ts';
+import { addressOf, INHERITED, type Lease, type Usage } from './protocol.ts';
 import { checkOpenSockets } from './socket-rules.ts';
 import { TestFile } from './test-file.ts';
+import { printProminently } from './variables/unused.ts';
 
 /** What the thread of lease-thread.ts gets. */
 export interface LeaseData {
@@ -61,7 +64,7 @@ export function forNodeTest(servers: TestServers): void {
   const file = new TestFile(lease, opening);
   // Unlike in the other runners, the user's modules may have run with the user's own variables.
   checkOpenSockets();
-  const { beforeEach, afterEach } = process.getBuiltinModule('node:test');
+  const { after, beforeEach, afterEach } = process.getBuiltinModule('node:test');
   const endings = new WeakMap<AbortSignal, () => Promise<void>>();
   beforeEach(async ({ signal, fullName }) => {
     if (signal.aborted) return;
@@ -75,6 +78,15 @@ export function forNodeTest(servers: TestServers): void {
   // The next `before` has to wait for the end, which follows the test's own hooks.
   afterEach((context) => {
     if ('after' in context) context.after(endings.get(context.signal));
+  });
+  if (isGuardOff(env)) return;
+  after(async () => {
+    // cast: the answer to this request. The tests report the end of the pool.
+    const usage = (await file.request({ type: 'report' }).catch(() => undefined)) as
+      | Usage
+      | undefined;
+    if (usage?.warning !== undefined && usage.reports === countFiles(caller))
+      printProminently(usage.warning);
   });
 }
 

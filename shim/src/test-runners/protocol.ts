@@ -26,6 +26,14 @@ export interface Lease {
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
+/** Whether the tests so far have used their servers. */
+export interface Usage {
+  /** Undefined if they have. */
+  readonly warning: string | undefined;
+  /** How often the pool has been asked, including this time. */
+  readonly reports: number;
+}
+
 /** A request of a test file. */
 export type Request =
   /** The first one. A worker keeps its ports from file to file, since its modules may. */
@@ -38,6 +46,8 @@ export type Request =
   | { readonly type: 'end' }
   /** This test has shared the servers with another one since the last reset. */
   | { readonly type: 'overlap'; readonly test: string }
+  /** A file of node:test has ended, or a run of another runner. It needs no `join`. The answer is a {@link Usage}. */
+  | { readonly type: 'report' }
   /** The file's later resets are to lead to the present data. */
   | { readonly type: 'keep'; readonly name: string }
   | {
@@ -70,16 +80,23 @@ const MAX_SOCKET_PATH = 103;
 /** Where the pool of a configuration listens. Only this user can reach it. */
 export function addressOf(configuration: string): string {
   const name = createHash('sha256').update(configuration).digest('hex').slice(0, 20);
+  if (process.getuid === undefined) return String.raw`\\.\pipe\backtab-tests-${name}`;
+  return join(privateDirectory(name.length), name);
+}
+
+/** This user's directory among the temporary files. @param socketBytes - The length of a socket's name in it. */
+export function privateDirectory(socketBytes = 0): string {
   const user = process.getuid?.();
-  if (user === undefined) return String.raw`\\.\pipe\backtab-tests-${name}`;
+  // On Windows, each user has their own.
+  if (user === undefined) return join(tmpdir(), 'backtab-tests');
   const below = `backtab-tests-${user}`;
-  const fits = Buffer.byteLength(join(tmpdir(), below, name)) <= MAX_SOCKET_PATH;
+  const fits = Buffer.byteLength(join(tmpdir(), below)) + 1 + socketBytes <= MAX_SOCKET_PATH;
   const directory = join(fits ? tmpdir() : '/tmp', below);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const { uid, mode } = lstatSync(directory);
   if (uid !== user || (mode & 0o077) !== 0)
     throw new Error(`${directory} is open to other users; remove it, or set TMPDIR`);
-  return join(directory, name);
+  return directory;
 }
 
 const HEADER_BYTES = 4;

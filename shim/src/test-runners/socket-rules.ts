@@ -1,9 +1,10 @@
 /**
- * Changes what drivers see of their sockets, in a test file and in the Node.js processes that it starts. A reset
- * between two tests is not reported as a failure, and a connection to the user's own server fails.
+ * Changes what drivers see of their sockets, in a test file and in the threads and Node.js processes that it starts. A
+ * reset between two tests is not reported as a failure, and a connection to the user's own server fails.
  */
 import { statSync } from 'node:fs';
 import { Socket } from 'node:net';
+import { inheritedRules, passRulesToWorkers } from './worker-rules.ts';
 
 /** The variable with which a project opts out of the guards. */
 export const GUARD_SWITCH = 'BACKTAB_TEST_GUARD';
@@ -27,7 +28,7 @@ export interface OwnServer {
   readonly port: number;
   /** Undefined unless the value was a URL. */
   readonly authority?: string;
-  /** Whether a URL that was left alone has it too. Tests may then use it, unless `name` is changed back. */
+  /** Whether a URL that was left alone, or a variable that was kept, has it too. Tests may then use it, unless `name` is changed back. */
   readonly isShared: boolean;
 }
 
@@ -67,20 +68,30 @@ export function canonicalHost(host: string): string {
 
 /** Applies the rules in `env` to the connections that this thread makes from now on. */
 export function applySocketRules(env: NodeJS.ProcessEnv): void {
-  const json = env[RULES_VARIABLE];
+  const json = env[RULES_VARIABLE] ?? inheritedRules();
   if (json === undefined) return;
   // cast: the pool has written it.
   const state: State = { rules: JSON.parse(json) as SocketRules, env, clients: openClients() };
   const earlier: unknown = Reflect.get(Socket, STATE);
   if (earlier) return void Object.assign(earlier, state);
   Reflect.set(Socket, STATE, state);
+  passRulesToWorkers(() =>
+    JSON.stringify({ ...state.rules, ...(state.env[GUARD_SWITCH] === 'off' && { own: [] }) }),
+  );
   const hostNames = new WeakMap<Socket, string>();
+  const seen = new WeakSet<Socket>();
   // No diagnostics channel reports a socket that TLS puts on top of another.
   const own: unknown = Object.getOwnPropertyDescriptor(Socket.prototype, 'emit')?.value;
   Socket.prototype.emit = function (this: Socket, event: string, ...args: unknown[]): boolean {
     if (event === 'lookup') hostNames.set(this, String(args[3]));
     const isConnected = event === ('encrypted' in this ? 'secureConnect' : 'connect');
     if (isConnected && !admit(this, state, hostNames.get(this))) return true;
+    // An interceptor such as Nock's gives the driver a socket that stands for the real one, and has no such event.
+    if (isConnected || (event === 'data' && !seen.has(this))) {
+      seen.add(this);
+      const server = serverOf(this, state);
+      if (server !== undefined) watchClient(this, server);
+    }
     // cast: the method that this one hides.
     const emit = (own ??
       (Object.getPrototypeOf(Socket.prototype) as { emit: unknown }).emit) as Emit;
@@ -99,13 +110,15 @@ export function allowOwnServers(): void {
   Object.assign(Reflect.get(Socket, STATE) ?? {}, { env: { [GUARD_SWITCH]: 'off' } });
 }
 
+function serverOf(socket: Socket, { rules }: State): SocketRules['servers'][number] | undefined {
+  return rules.servers.find(({ port }) => port === socket.remotePort);
+}
+
 /** Is called before a socket has sent anything. Returns false if it has destroyed it. */
 function admit(socket: Socket, state: State, hostName: string | undefined): boolean {
-  const server = state.rules.servers.find(({ port }) => port === socket.remotePort);
-  if (server !== undefined) watchClient(socket, server);
   const isHost = (host: string): boolean =>
     [hostName, socket.remoteAddress].some((each) => each && canonicalHost(each) === host);
-  const refusal = server ? undefined : refusalOf(socket, state, isHost);
+  const refusal = serverOf(socket, state) ? undefined : refusalOf(socket, state, isHost);
   if (refusal !== undefined) socket.destroy(refusal);
   return refusal === undefined;
 }
@@ -133,8 +146,8 @@ function refusalOf(
     );
   if (own === undefined || env[GUARD_SWITCH] === 'off') return undefined;
   return new Error(
-    `backtab: this connection leads to your own server, that of ${own.source}; read the address from process.env ` +
-      `after backtab/test has set it, and let no loader override it, or set ${GUARD_SWITCH}=off`,
+    `backtab: this connection leads to your own server, that of ${own.source}; name the variables that have this address in the option ` +
+      `variables, with a template or with false to keep them, and read them from process.env after backtab/test has set it, without a loader's override, or else set ${GUARD_SWITCH}=off`,
   );
 }
 

@@ -16,6 +16,12 @@ export const CONFIGURATION_KEY = 'backtab:servers';
 /** The variable that tells Jest's workers the id of its main process. */
 export const OWNER_VARIABLE = 'BACKTAB_TEST_OWNER';
 
+/** Completes the configuration that `forJest` has written, as JSON. */
+export function withOwner(json: string, owner: number): string {
+  // cast: it is that of an object.
+  return JSON.stringify({ ...(JSON.parse(json) as object), owner });
+}
+
 /** A runner's set-up files and the tests each load their own copy of this module. */
 const CURRENT = Symbol.for('backtab.test-file');
 

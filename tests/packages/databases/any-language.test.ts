@@ -25,8 +25,23 @@ const SET_CLOCK = '/clock/set?time=2031-06-01';
 const python = `import os, psycopg2, pytest
 URL = os.environ["DATABASE_URL"]
 
-@pytest.mark.parametrize("n", range(8))
-def test_fresh(backtab, n):
+def execute(sql):
+    with psycopg2.connect(URL) as connection, connection.cursor() as cursor:
+        cursor.execute(sql)
+
+@pytest.fixture(scope="session", autouse=True)
+def roles():
+    execute("CREATE TABLE roles ()")
+
+@pytest.fixture(scope="module", params=[1, 2])
+def teams():
+    execute("CREATE TABLE teams ()")
+    yield
+    execute("DROP TABLE teams")
+
+@pytest.mark.parametrize("n", range(4))
+def test_fresh(backtab, teams, n):
+    execute("TABLE roles; TABLE teams")
     backtab("clock/set", time="2031-06-01")
     with psycopg2.connect(URL) as connection, connection.cursor() as cursor:
         cursor.execute("${SQL}")
@@ -66,6 +81,7 @@ const playwright = `import { expect } from '@playwright/test';
   import { test } from './fixtures.mjs';
   test.use({ launchOptions: { executablePath: '/usr/lib/chromium/chromium-headless-shell' } });
   for (const name of 'abcd') test(name, async ({ page, request, lease }) => {
+    await request.post(lease.lease + '/seed');
     for (const resets of [false, true]) {
       if (resets) await request.post(lease.lease + '/reset');
       await request.post(lease.lease + '${SET_CLOCK}');
@@ -87,6 +103,12 @@ interface Reader {
 
 /** What the reader adds, by the command's first word. */
 const readers: Record<string, Reader> = {
+  make: {
+    files: {
+      Makefile: `migrate:\n\tpsql -f migrations/001_users.sql\ntest:\n\tpsql -c 'TABLE users'\n`,
+    },
+    prints: /0 rows/,
+  },
   pytest: { files: { 'test_fresh.py': python }, prints: /8 passed/ },
   go: {
     files: { 'fresh_test.go': go },
@@ -113,12 +135,12 @@ const blocks = blocksOf(join(root, 'docs/guide/any-language.md'));
 for (const [name, { files = {}, variables = '', flags = '', prints }] of Object.entries(readers)) {
   test(`backtab with … -- ${name}`, async () => {
     const index = blocks.findIndex(({ text }) => text.includes(` -- ${name} `));
-    const [fixture, command] = blocks.slice(index - 1);
-    assert(fixture && command);
+    const [fixture, command] = [blocks[index - 1], blocks[index]];
+    assert(command);
     const directory = join(project.directory, name);
     write(directory, 'migrations/001_users.sql', 'CREATE TABLE users (id serial);');
     for (const [file, text] of Object.entries(files)) write(directory, file, text);
-    if (fixture.file !== undefined) {
+    if (fixture?.file !== undefined) {
       assert(fixture.text.trimEnd().split('\n').length <= 20, 'a fixture has at most 20 lines');
       write(directory, fixture.file, fixture.text);
     }

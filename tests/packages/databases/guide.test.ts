@@ -56,6 +56,7 @@ interface Step {
 
 /** By how a command begins. */
 const steps: Record<string, Step> = {
+  'npx backtab with': { prints: /^ *0$/m },
   'node first.mjs': { prints: /distance: 5/ },
   'npx vitest run expiry': { prints: /Tests +1 passed/ },
   'npx vitest': {
@@ -89,7 +90,12 @@ suite('docs/guide/databases-in-tests.md', () => {
   const directory = join(project.directory, 'guide');
   const blocks = blocksOf(join(root, 'docs/guide/databases-in-tests.md'));
   const files: [name: string, text: string][] = [
-    ['package.json', JSON.stringify({ scripts: { migrate: 'node migrate.mjs' } })],
+    [
+      'package.json',
+      JSON.stringify({
+        scripts: { migrate: 'node migrate.mjs', test: `psql -c 'SELECT count(*) FROM users'` },
+      }),
+    ],
     ['migrate.mjs', MIGRATE],
   ];
   for (const { file, text } of blocks) {

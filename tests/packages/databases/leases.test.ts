@@ -28,6 +28,7 @@ for (const more of [[], ['name=db']]) {
     await using tool = await lending(cwd, 'postgres-18', ...options, 'redis');
     assert.equal(await insert(tool.shared), 2);
     const { lease, url, servers } = await tool.lease();
+    await post(`${lease}/seed`);
     const countsAfter = async (action: string): Promise<number[]> => {
       await post(`${lease}/${action}`);
       return [await insert(url), await increment(servers['redis']?.url)];
@@ -83,6 +84,7 @@ test('data in a mount cannot be leased', async () => {
     await using tool = await lending(cwd, 'redis', `mounts./data:=${mount}`);
     const { status } = await fetch(`${tool.base}/leases`, { method: 'POST' });
     assert.equal(status, 409, mount);
+    await increment(tool.shared);
   }
 });
 

@@ -19,7 +19,7 @@ before(async () => {
   const libraries = (['pg', 'drizzle-orm'] as const).map(
     (name) => `${name}@${example.dependencies[name]}`,
   );
-  await project.install(...Object.values(await copyTarballs(project)), ...libraries);
+  await project.install(...Object.values(await copyTarballs(project)), ...libraries, 'nock@15.0.7');
   const entry = join(project.directory, 'node_modules/@backtab/postgres-18/node.js');
   const { start } = (await import(pathToFileURL(entry).href)) as typeof Postgres;
   own = await start({ init: `${SCHEMA}; INSERT INTO users VALUES (7)` });
@@ -176,4 +176,31 @@ print(sqlalchemy.create_engine(os.environ['DATABASE_URL']).connect().scalar(sqla
     await run('backtab with postgres-18 scheme=postgresql -- /usr/bin/python3 app.py'),
     '42\n',
   );
+});
+
+test('pools get through the resets beside Nock, and in a worker thread', async (t) => {
+  const tests = `import 'nock'; import { Worker } from 'node:worker_threads';
+    ${POOL} const worker = new Worker('./worker.mjs', { execArgv: [] });
+    after(() => Promise.all([worker.terminate(), pool.end()]));
+    for (const name of ['a', 'b', 'c']) test(name, async () => {
+      worker.postMessage(0);
+      await Promise.all([once(worker, 'message'), pool.query('SELECT 1')]);
+    });`;
+  const worker = `import pg from 'pg'; import { parentPort } from 'node:worker_threads'; ${POOL}
+    parentPort.on('message', async () => parentPort.postMessage((await pool.query('SELECT 1')).rows));`;
+  assert.match(await prepare(t, '', tests, { 'worker.mjs': worker })(TEST), /pass 3/);
+});
+
+test('a directive does not hide that its tool sends several statements as one query', async (t) => {
+  const index = 'CREATE INDEX CONCURRENTLY ON users (id);';
+  const run = prepare(t, `migrations: 'db'`, `test('a', () => server().query('SELECT'));`, {
+    'db/1_one.sql': `-- no-transaction\n${index}`,
+    'db/2_two.sql': `-- no-transaction\n${index}${index}`,
+  });
+  const printed = await run(TEST);
+  assert.match(
+    printed,
+    /2_two\.sql has CREATE INDEX CONCURRENTLY beside other statements, at which sqlx fails/,
+  );
+  assert.equal(count(printed, /backtab: /), 1);
 });

@@ -4,8 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { after, before, test } from 'node:test';
 import type * as Postgres from '../../../ports/postgres/server.ts';
 import { ServerProject } from '../../../release/servers/packed.ts';
-import { templatesOf } from '../../../shim/src/test-runners/pool/migrations.ts';
+import { handoverOf } from '../../../shim/src/server/handover.ts';
 import { Seat } from '../../../shim/src/test-runners/pool/seat.ts';
+import { Source } from '../../../shim/src/test-runners/pool/source.ts';
 import { Template } from '../../../shim/src/test-runners/pool/template.ts';
 import type { Snapshot } from '../../../shim/src/server/index.ts';
 import { clientOf } from '../../../shim/src/test-runners/client.ts';
@@ -16,6 +17,14 @@ const copies: Promise<Postgres.PostgresServer>[] = [];
 const workerErrors: unknown[] = [];
 let postgres: typeof Postgres;
 let snapshot: Snapshot;
+let raw: Snapshot;
+
+/** A source that has had its first copy. */
+async function usedSource(): Promise<Source> {
+  const source = new Source(snapshot);
+  await source.next();
+  return source;
+}
 
 function start(options: object): Promise<Postgres.PostgresServer> {
   const copy = postgres.start(options);
@@ -36,10 +45,10 @@ before(async () => {
   process.on('worker', (worker) => worker.on('error', (error) => workerErrors.push(error)));
   postgres = await project.load(plan.name);
   await using server = await postgres.start({ init: 'CREATE TABLE notes (id int)' });
-  const templates = await templatesOf([{ plan, start, server }]);
+  const complete = (await handoverOf(server)?.capture()) ?? assert.fail();
   // It comes after the capture, so no copy may see it.
   await server.query('DROP TABLE notes');
-  snapshot = (await templates())[0]?.snapshot ?? assert.fail();
+  [raw, snapshot] = [await complete(true), await complete()];
 });
 
 after(async () => {
@@ -49,8 +58,25 @@ after(async () => {
   assert.deepEqual(workerErrors, []);
 });
 
+test('one test costs one copy, which recovers by itself', async () => {
+  const asked: boolean[] = [];
+  const source = new Source((isRaw = false) => {
+    asked.push(isRaw);
+    return Promise.resolve(isRaw ? raw : snapshot);
+  });
+  const [template, count] = [new Template(plan, start, source), copies.length];
+  const seat = await Seat.open(template, project.directory);
+  await seat.beginFile(template);
+  await seat.beginTest();
+  await assertNextId(seat, 1);
+  assert.deepEqual([asked, copies.length], [[true], count + 1]);
+  await seat.beginTest();
+  await assertNextId(seat, 1);
+  assert.deepEqual(asked, [true, false]);
+});
+
 test('each test gets a spare, also after seeds, which the next file does not see', async () => {
-  const template = new Template(plan, start, snapshot);
+  const template = new Template(plan, start, await usedSource());
   const seat = await Seat.open(template, project.directory);
   await seat.beginFile(template);
   await seat.beginTest();
@@ -74,11 +100,11 @@ test('each test gets a spare, also after seeds, which the next file does not see
 });
 
 test('a seat that follows a closed one takes its spare', async () => {
-  const template = new Template(plan, start, snapshot);
+  const template = new Template(plan, start, await usedSource());
   const count = copies.length;
   const first = await Seat.open(template, project.directory);
   await assertNextId(first, 1);
-  assert.equal(copies.length, count + 1);
+  assert.equal(copies.length, count + 2);
   await first.close();
   await (await copies.at(-1))?.query('CREATE TABLE mark ()');
   const second = await Seat.open(template, project.directory);
@@ -93,7 +119,7 @@ test("each seat has the variables that a user's module adds", async () => {
     const server = await start(options);
     return { ...server, env: { ...server.env, SHOP_URL: server.url } };
   };
-  const template = new Template(plan, startOwn, snapshot);
+  const template = new Template(plan, startOwn, await usedSource());
   for (let lease = 0; lease < 2; lease++) {
     const seat = await Seat.open(template, project.directory);
     assert.equal(seat.description.env['SHOP_URL'], seat.description.url);
@@ -105,7 +131,7 @@ test("each seat has the variables that a user's module adds", async () => {
 });
 
 test('seats that outnumber the spares see only their own seeds and rows', async () => {
-  const template = new Template(plan, start, snapshot);
+  const template = new Template(plan, start, await usedSource());
   const work = async (seeds: number): Promise<void> => {
     const seat = await Seat.open(template, project.directory);
     await seat.beginFile(template);
@@ -130,7 +156,7 @@ test('seats that outnumber the spares see only their own seeds and rows', async 
 });
 
 test("with fresh: 'file', one server is restored, without the last file's log", async () => {
-  const template = new Template({ ...plan, fresh: 'file' }, start, snapshot);
+  const template = new Template({ ...plan, fresh: 'file' }, start, await usedSource());
   const count = copies.length;
   const seat = await Seat.open(template, project.directory);
   for (let file = 0; file < 2; file++) {

@@ -108,7 +108,10 @@ async function checkManager(t: TestContext, manager: string, settings: [string, 
   await printed(own, manager, 'add', ...Object.entries(packed).map((pair) => pair.join('@file:')));
   assert.equal(await printed(own, manager, 'exec', 'node', 'main.js'), EXPECTED);
   const command = ['backtab', 'with', 'redis', '--', 'printenv', 'REDIS_URL'];
-  assert.match(await printed(own, manager, 'exec', ...command), /^redis:\S+\n$/);
+  assert.match(
+    await printed(own, manager, 'exec', ...command),
+    /^redis:\S+\n[\s!]*backtab: WARNING: nothing connected.*[\s!]*$/,
+  );
 }
 
 test("Yarn installs them with Plug'n'Play", (t) => {

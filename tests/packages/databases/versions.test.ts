@@ -133,6 +133,16 @@ function supported(
     );
   });
 
+  test('a run without a connection says so once, and strict stops one with a stray variable', async (t) => {
+    const files = { ...configure(`{ redis: { strict: true } }`), ...deletes };
+    const printed = await run(t, files, `${command} plain.test.js`);
+    assert.equal(count(printed, /nothing connected to the test server of redis/), 1, printed);
+    assert.match(
+      await run(t, files, `JOBS=redis://own.invalid ${command} plain.test.js`, 1),
+      /variables: \{ JOBS: '\{url\}' \}/,
+    );
+  });
+
   const insert = `() => pool.query('INSERT INTO users VALUES (1)')`;
   test('writes of tests and of their hooks, reads and seeds get no warning', async (t) => {
     const text = testFile(`beforeEach(${insert}); afterEach(${insert});
@@ -256,6 +266,12 @@ for (const version of ['2.1.9', '3.0.9', '3.1.0', '4.1.12', newest.vitest]) {
       });
       assert.match(await run(t, beside(`only('deletes')`), 'vitest run', 1), REFUSED);
       await run(t, beside(`only('keeps', { globalSetup: './container.cjs' })`), 'vitest run');
+    });
+
+    test('a neighbor gets no variable if nothing names such a server', async (t) => {
+      const list = `[{ plugins: [forVitest({ redis: {} })], ...only('plain') }, only('bare')]`;
+      const bare = `test('has none', () => expect(process.env.REDIS_URL).toBeUndefined());`;
+      await run(t, { ...projects('', list), ...deletes, 'bare.test.js': bare }, 'vitest run');
     });
 
     test('a file with jsdom can start the servers', async (t) => {

@@ -79,7 +79,9 @@ for (const command of [
 ]) {
   test(`${command.join(' ')} gets its arguments unchanged, and its status is the tool's`, async () => {
     const stdout = `${JSON.stringify(words)}\n`;
-    assert.deepEqual(await withRedis(...command, ...words), { status: 7, stdout, stderr: '' });
+    const { stderr, ...result } = await withRedis(...command, ...words);
+    assert.deepEqual(result, { status: 7, stdout });
+    assert.match(stderr, /^[\s!]*backtab: WARNING: nothing connected.*[\s!]*$/);
   });
 }
 

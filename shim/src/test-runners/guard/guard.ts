@@ -8,11 +8,18 @@ import { Worker } from 'node:worker_threads';
 import type { TestServers } from '../configuration.ts';
 import { GUARD_SWITCH, RULES_VARIABLE, type SocketRules } from '../socket-rules.ts';
 import { isForeign } from '../../common/package-name.ts';
-import { readVariables } from '../own-variables.ts';
+import { readVariables } from '../own-options.ts';
 import { families, partsOf, type Family } from '../variables/families.ts';
 import { ownServersOf } from '../variables/own-servers.ts';
-import { readSettings } from '../variables/settings.ts';
-import { NO_SERVICE, variablesOf, type Target } from '../variables/variables.ts';
+import { rivalsOf } from '../variables/rivals.ts';
+import { readSettings, type Setting } from '../variables/settings.ts';
+import {
+  keptBy,
+  NO_SERVICE,
+  urlVariable,
+  variablesOf,
+  type Target,
+} from '../variables/variables.ts';
 
 /** Those of the dead end, by protocol. */
 export type Ports = Readonly<Record<Family['scheme'] | 'http', number>>;
@@ -44,6 +51,19 @@ export function replacedIn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(entries.map(([name, value]) => [name, value ?? undefined]));
 }
 
+/** Whether a setting names a server of a target's kind. libpq needs no more than a database's name for that. */
+function isNamedIn(settings: readonly Setting[], target: Target): boolean {
+  const { name, env = {}, variables = {} } = target;
+  const names = [
+    urlVariable(name),
+    ...Object.keys(variables),
+    ...('PGHOST' in env ? ['PGDATABASE'] : []),
+  ];
+  return (
+    rivalsOf(target, settings).length > 0 || settings.some((each) => names.includes(each.name))
+  );
+}
+
 /** The dead end of a run. It does not keep the process alive. */
 export class Guard {
   readonly #thread: Worker;
@@ -56,7 +76,7 @@ export class Guard {
 
   /** @param member - The member of a project's configuration that takes the switch. */
   static async start(remedy: string, member: string): Promise<Guard> {
-    const workerData = `this test has no test server; ${remedy}, or keep your own database with ${member}: { ${GUARD_SWITCH}: 'off' }`;
+    const workerData = `this test has no test server; ${remedy}, keep a variable by setting it to false in the option variables, or else turn the guard off with ${member}: { ${GUARD_SWITCH}: 'off' }`;
     const script = new URL('./dead-end-thread.cjs', import.meta.url);
     const thread = new Worker(script, { workerData, execArgv: [], env: {} });
     // cast: what the thread posts.
@@ -69,13 +89,16 @@ export class Guard {
   /**
    * The variables for the workers of the project in `root`, which would otherwise have `env`.
    *
-   * @param shell - For a project that has not asked for these servers, the variables with which the runner began.
-   *   It keeps a server that it has chosen itself, as by starting a container, but none from the shell or `.env`.
+   * @param isAsked - Whether the project itself names these servers. Otherwise it gets only the variables of those
+   *   whose kind a setting names, since a variable that appears from nowhere changes what an application does.
+   * @param shell - If the root has not asked for these servers either, the variables with which the runner began.
+   *   The project keeps a server that it has chosen itself, as by starting a container, but none from the shell or `.env`.
    */
   variables(
     servers: readonly Guarded[],
     env: NodeJS.ProcessEnv,
     root: string,
+    isAsked: boolean,
     shell?: NodeJS.ProcessEnv,
   ): Record<string, string> {
     const settings = readSettings(env, root);
@@ -86,9 +109,13 @@ export class Guard {
       );
     const targets = servers
       .flatMap((each) => this.#targetsOf(each))
-      .filter((each) => !isChosen(each));
+      .filter((each) => !isChosen(each) && (isAsked || isNamedIn(settings, each)));
+    if (targets.length === 0) return {};
     const { variables } = variablesOf(targets, settings);
-    const rules: SocketRules = { servers: [], own: ownServersOf(settings, variables) };
+    const rules: SocketRules = {
+      servers: [],
+      own: ownServersOf(settings, variables, keptBy(targets)),
+    };
     // Vitest cannot remove a variable.
     const entries = Object.entries(variables)
       .filter(([name, value]) => (value ?? env[name]) !== undefined)
@@ -96,10 +123,12 @@ export class Guard {
     const replaced = JSON.stringify(entries.map(([name]) => [name, env[name]]));
     // Workers inherit this. The result must have no password, since Vitest writes it into its HTML report.
     const holder = `${REPLACED}_${hash('sha256', replaced).slice(0, 8).toUpperCase()}`;
-    process.env[holder] = replaced;
+    const hasValues = entries.some(([name]) => env[name] !== undefined);
+    if (hasValues) process.env[holder] = replaced;
     return {
       ...Object.fromEntries(entries),
       [REPLACED]: holder,
+      ...(!hasValues && { [holder]: replaced }),
       ...(rules.own.length > 0 && { [RULES_VARIABLE]: JSON.stringify(rules) }),
     };
   }

@@ -5,8 +5,9 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { Configuration } from '../configuration.ts';
+import { reportUnused } from '../connection.ts';
 import { allowOwnServers, GUARD_SWITCH, RULES_VARIABLE } from '../socket-rules.ts';
-import { CONFIGURATION_KEY } from '../test-file.ts';
+import { CONFIGURATION_KEY, withOwner } from '../test-file.ts';
 import { assign } from '../variables/variables.ts';
 import { Guard, isGuardOff, type Guarded } from './guard.ts';
 
@@ -60,11 +61,20 @@ export function guardJest(servers: readonly Guarded[]): void {
     const before = { ...process.env };
     // Workers get the variables of this process, so projects that need different ones run in turn.
     const groups = new Map<string, Test[]>();
+    const configurations = new Set<string>();
     for (const [project, files] of Map.groupBy(tests, ({ context }) => context.config)) {
       const named = serversOf(project);
       const variables = isGuardOff({ ...before, ...project.globals })
         ? off
-        : guard.variables(named ?? all, before, project.rootDir, named ? undefined : shell);
+        : guard.variables(
+            named ?? all,
+            before,
+            project.rootDir,
+            named !== undefined,
+            named ? undefined : shell,
+          );
+      if (named && variables !== off)
+        configurations.add(withOwner(String(project.globals[CONFIGURATION_KEY]), process.pid));
       // An option such as `--setupFiles` replaces the list that had ours.
       if (named || RULES_VARIABLE in variables)
         prepend(project.setupFiles, named ? 'jest-setup' : 'test-child');
@@ -88,7 +98,7 @@ export function guardJest(servers: readonly Guarded[]): void {
         await withVariables(JSON.parse(key) as NodeJS.ProcessEnv, run);
       }
     } finally {
-      await guard.stop();
+      await Promise.all([guard.stop(), ...Array.from(configurations, reportUnused)]);
     }
   };
 }

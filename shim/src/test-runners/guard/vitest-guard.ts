@@ -1,5 +1,7 @@
 /** The last `globalSetup` of a configuration that has `forVitest`. Unlike a plugin's hook, it reaches all projects. */
+import { reportUnused } from '../connection.ts';
 import { RULES_VARIABLE } from '../socket-rules.ts';
+import { CONFIGURATION_KEY } from '../test-file.ts';
 import { addSetupFile, GUARDED_KEY, shellOfRun, type WithSetupFiles } from '../vitest.ts';
 import { Guard, isGuardOff, REPLACED, type Guarded } from './guard.ts';
 
@@ -11,6 +13,7 @@ interface Project extends WithSetupFiles {
     readonly root: string;
     env?: NodeJS.ProcessEnv;
   };
+  getProvidedContext?(): Readonly<Record<string, string | undefined>>;
   /** Vitest has it since 3.0. Before, all workers get the `env` of the root. */
   readonly vitest?: Project & { readonly projects: readonly Project[] };
 }
@@ -31,18 +34,23 @@ export default async function setUp(own: Project): Promise<(() => Promise<void>)
   const remedy =
     'use Vitest 3.1 or newer with forVitest in the plugins of each project that needs one';
   const guard = await Guard.start(remedy, 'env');
+  const configurations = new Set<string>();
   for (const project of projects) {
     const { config } = project;
     const env = { ...process.env, ...root.config.env, ...config.env };
     if (isGuardOff(env)) continue;
+    const configuration = project.getProvidedContext?.()[CONFIGURATION_KEY];
+    if (configuration !== undefined) configurations.add(configuration);
     const named = [project, root].flatMap(serversOf);
     const variables =
       named.length > 0
-        ? guard.variables(named, env, config.root)
-        : guard.variables(all.flatMap(serversOf), env, config.root, shellOfRun());
+        ? guard.variables(named, env, config.root, serversOf(project).length > 0)
+        : guard.variables(all.flatMap(serversOf), env, config.root, false, shellOfRun());
     config.env = { ...config.env, ...variables };
     const runsInNode = /^(vm)?(forks|threads)$/i.test(config.pool) && !config.browser?.enabled;
     if (RULES_VARIABLE in variables && runsInNode) addSetupFile(project, 'test-child.cjs');
   }
-  return guard.stop;
+  return async () => {
+    await Promise.all([guard.stop(), ...Array.from(configurations, reportUnused)]);
+  };
 }

@@ -20,7 +20,7 @@ export function clientVariables(
 ): NodeJS.ProcessEnv {
   const { variables, redirected } = variablesOf(targets, settings);
   if (redirected.length > 0) {
-    const remedy = 'to keep a variable, set it to false in the option variables';
+    const remedy = `in the option variables, set it to a template such as '{url}' to accept that, or to false to keep it`;
     warn(
       `the test server replaces the one named by ${describeSettings(redirected)}; ${remedy}`,
       'redirected',

@@ -6,8 +6,8 @@
  * that file, which the rest of the command must not get.
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
+import { home as userHome } from './home.ts';
 import { redirectionsIn, type Redirection } from './option-files.ts';
 
 const TOOLS = ['admin', 'binlog', 'check', 'dump', 'import', 'show', 'slap', 'test'];
@@ -28,12 +28,12 @@ export function mariadbOverrides(
   const inherited = process.env['MARIADB_HOME'] ?? process.env['MYSQL_HOME'];
   const options = [
     ...(inherited
-      ? [`!include ${resolve(inherited.replace(/^~(?=\/|$)/, homedir), 'my.cnf')}`]
+      ? [`!include ${resolve(inherited.replace(/^~(?=\/|$)/, userHome), 'my.cnf')}`]
       : []),
     // Port 0 stands for MYSQL_TCP_PORT, which the command may change for a server that it starts.
     ...['[client]', `host=${host}`, 'port=0', 'protocol=tcp', `socket="${socket}"`],
   ];
-  const personal = join(homedir(), '.my.cnf');
+  const personal = join(userHome(), '.my.cnf');
   const redirections = process.platform === 'win32' ? [] : [...redirectionsIn(personal)];
   writeOptions(directory, [...options, ...redirections.flatMap(refusalOf)]);
   const variables = {

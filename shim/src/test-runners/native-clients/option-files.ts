@@ -1,7 +1,7 @@
 /** Finds the places where an option file of MariaDB's and MySQL's clients chooses a server. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { home } from './home.ts';
 import { orNone } from './or-none.ts';
 
 /** A group of a file that chooses a server. */
@@ -34,7 +34,7 @@ export function* redirectionsIn(file: string, depth = 0): Generator<Redirection>
 function includedBy(line: string): string[] {
   const [, directive, argument] = /^[!?]\s*(include|includedir)\s+(.+)/.exec(line) ?? [];
   if (argument === undefined) return [];
-  const path = argument.replace(/^~[^/]*/, homedir);
+  const path = argument.replace(/^~[^/]*/, home);
   if (directive === 'include') return [path];
   const names = orNone(() => readdirSync(path)).filter((name) => name.endsWith('.cnf'));
   return names.map((name) => join(path, name));

@@ -1,7 +1,8 @@
 /** Keeps the clients of PostgreSQL away from the user's own server. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { devNull, homedir } from 'node:os';
+import { devNull } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { home } from './home.ts';
 import { orNone } from './or-none.ts';
 
 /** The variables to change, so that psql stays with `PGHOST` and `PGPORT`. */
@@ -14,7 +15,7 @@ export function postgresOverrides(warn: (message: string) => void): NodeJS.Proce
 
 /** psql prefers a file that has its version as a suffix. */
 function startupFiles(): string[] {
-  const path = (process.env['PSQLRC'] ?? '~/.psqlrc').replace(/^~(?=\/)/, homedir);
+  const path = (process.env['PSQLRC'] ?? '~/.psqlrc').replace(/^~(?=\/)/, home);
   return orNone(() => readdirSync(dirname(path)))
     .filter((name) => [name, name.replace(/-[\d.]+$/, '')].includes(basename(path)))
     .map((name) => join(dirname(path), name));

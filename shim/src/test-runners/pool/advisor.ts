@@ -25,14 +25,18 @@ export class Advisor {
   }
 
   /** Ends that time, just before the reset for a test, or without one for a seed. */
-  async finish(test: string | undefined): Promise<void> {
-    const { watch } = this;
-    this.watch = undefined;
-    if (!(await watch?.finish())) return;
-    this.#warn(
-      'discard',
+  finish(test: string | undefined): Promise<void> {
+    return this.#finish(
       `the reset before ${test === undefined ? 'a seed' : JSON.stringify(test)} discarded writes or a LISTEN ` +
         "made outside any test, as in beforeAll or afterAll; write inside server().seed(), listen in beforeEach, or set fresh: 'file'",
+    );
+  }
+
+  /** Ends the time before the first reset of a lease. */
+  finishLease(): Promise<void> {
+    return this.#finish(
+      'the first reset of a lease discarded writes or a LISTEN, which may be those of a session fixture; ' +
+        'send POST LEASE/seed before the first test, which keeps the data that exists by then',
     );
   }
 
@@ -44,6 +48,12 @@ export class Advisor {
       `concurrent tests such as ${JSON.stringify(test)} overlap on one database, and see each other's writes; ` +
         "run them in sequence, with shared rows from server().seed(), or accept that with fresh: 'file'",
     );
+  }
+
+  async #finish(warning: string): Promise<void> {
+    const { watch } = this;
+    this.watch = undefined;
+    if (await watch?.finish()) this.#warn('discard', warning);
   }
 
   #isDue(topic: string): boolean {

@@ -2,16 +2,28 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { ServerPlan } from '../configuration.ts';
 import { ownServersOf } from '../variables/own-servers.ts';
 import { RULES_VARIABLE, type SocketRules } from '../socket-rules.ts';
 import type { Setting } from '../variables/settings.ts';
-import type { Target } from '../variables/variables.ts';
+import { keptBy, type Target } from '../variables/variables.ts';
 import { clientVariables } from '../native-clients/environment.ts';
 import { notify } from './notices.ts';
 
 /** The path of a script in the runtime's build. This module is bundled there, and into build/cli. */
 export const runtimeScript = (name: string): string =>
   fileURLToPath(new URL(`../../shim/dist/${name}`, import.meta.url));
+
+/** A running server, as the rules for variables see it. */
+export function targetOf({
+  plan: { name, variables, strict },
+  server: { url, env },
+}: {
+  readonly plan: ServerPlan;
+  readonly server: Pick<Target, 'url' | 'env'>;
+}): Target {
+  return { name, variables, strict, url, env };
+}
 
 /**
  * Returns the variables to set or remove.
@@ -29,7 +41,7 @@ export function variablesFor(
     directory: () => mkdtempSync(join(directory, 'clients-')),
     warn: notify,
   });
-  const rules: SocketRules = { servers, own: ownServersOf(settings, variables) };
+  const rules: SocketRules = { servers, own: ownServersOf(settings, variables, keptBy(targets)) };
   const { NODE_OPTIONS: options = '' } = process.env;
   const preload = `--require ${JSON.stringify(runtimeScript('test-child.cjs'))}`;
   const needsPreload =

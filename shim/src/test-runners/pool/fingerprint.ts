@@ -1,34 +1,44 @@
 /** Texts that change when files do. */
 import { createHash } from 'node:crypto';
-import { readdirSync, realpathSync, statSync } from 'node:fs';
+import { readdirSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 
 /** What a project has beside its sources, and its tests, which a run in watch mode usually follows. */
 const NO_INPUT =
   /^(\.(?!env)|node_modules$|coverage$|__tests__$|__snapshots__$)|\.(test|spec)\.|\.log$/;
 
-/** Covers these files, and all that is in these folders. They need not exist. */
-export function fingerprintOf(paths: readonly string[], skipped?: RegExp): string {
-  const hash = createHash('sha256');
+/** Calls `visit` for these files, and all that are in these folders, in a fixed order. They need not exist. */
+export function forEachFile(
+  paths: readonly string[],
+  skipped: RegExp | undefined,
+  visit: (path: string, status: Stats) => void,
+): void {
   const visited = new Set<string>();
-  const visit = (path: string): void => {
+  const walk = (path: string): void => {
     try {
       const status = statSync(path);
       if (!status.isDirectory()) {
-        hash.update(`${path} ${status.size} ${status.mtimeMs} ${status.ctimeMs}\0`);
+        visit(path, status);
         return;
       }
       // A link may lead back up.
       const real = realpathSync(path);
       if (visited.has(real)) return;
       visited.add(real);
-      for (const name of readdirSync(path).sort())
-        if (!skipped?.test(name)) visit(join(path, name));
+      for (const name of readdirSync(path).sort()) if (!skipped?.test(name)) walk(join(path, name));
     } catch {
       // Whatever needs this file reports why it cannot be read.
     }
   };
-  paths.forEach(visit);
+  paths.forEach(walk);
+}
+
+/** Covers the sizes and times of such files. */
+export function fingerprintOf(paths: readonly string[], skipped?: RegExp): string {
+  const hash = createHash('sha256');
+  forEachFile(paths, skipped, (path, { size, mtimeMs, ctimeMs }) =>
+    hash.update(`${path} ${size} ${mtimeMs} ${ctimeMs}\0`),
+  );
   return hash.digest('hex');
 }
 

@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
+import modules from 'node:module';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
@@ -18,10 +19,12 @@ import {
   type Numbered,
   type Outcome,
   type Request,
+  type Usage,
 } from '../protocol.ts';
 import { parseConfiguration } from '../configuration.ts';
 import { notify, takeNotices } from './notices.ts';
 import { Pool, type Tenant } from './pool.ts';
+import { prepareQuickStart } from './quick-start.ts';
 
 const IDLE_CHECK_MS = 10_000;
 
@@ -33,6 +36,7 @@ const directory = resolve(tmpdir(), `backtab-pool-${crypto.randomUUID().slice(0,
 let pool: Pool | undefined;
 const server = createServer(serve);
 let connections = 0;
+let reports = 0;
 let lastUseMs = performance.now();
 
 function serve(socket: Socket): void {
@@ -44,7 +48,12 @@ function serve(socket: Socket): void {
       tenant = pool.admit(request.worker, () => socket.destroy());
       return undefined;
     }
-    if (request.type === 'lease') return await tenant?.begin();
+    if (request.type === 'report') {
+      const warning = await pool?.unusedWarning();
+      return { warning, reports: ++reports } satisfies Usage;
+    }
+    // The pool ends with SIGKILL, and has now imported all that it needs.
+    if (request.type === 'lease') return await tenant?.begin().finally(modules.flushCompileCache);
     if (request.type === 'reset') return await tenant?.reset(request.name, request.test);
     if (request.type === 'end') return await tenant?.endTest();
     if (request.type === 'overlap') return await tenant?.noteOverlap(request.test);
@@ -95,7 +104,7 @@ async function listen(): Promise<boolean> {
 function endWithOwner(): void {
   mkdirSync(directory, { mode: 0o700 });
   const paths = process.platform === 'win32' ? [directory] : [address, directory];
-  const watchdog = new Worker(new URL('./test-pool-watchdog.mjs', import.meta.url), {
+  const watchdog = new Worker(new URL('./test-pool-watchdog.cjs', import.meta.url), {
     workerData: { owner: Number(owner), paths },
     env: {},
   });
@@ -107,6 +116,7 @@ function endWithOwner(): void {
 // Server packages warn in this way.
 console.warn = (...args: unknown[]) => notify(format(...args).replace(/^backtab: /, ''));
 
+prepareQuickStart();
 exitOnUncaughtException();
 const isFirst = await listen();
 if (isFirst) endWithOwner();

@@ -3,9 +3,9 @@ import type { Server } from '../../server/index.ts';
 import { DEFAULT_TIMEOUT_MS } from '../../server/options.ts';
 import { describeSettings, readSettings } from '../variables/settings.ts';
 import { observerOf } from '../../server/observer.ts';
-import { rivalsOf, type Target } from '../variables/variables.ts';
+import { rivalsOf } from '../variables/rivals.ts';
 import type { ServerPlan } from '../configuration.ts';
-import { runtimeScript, variablesFor } from './environment.ts';
+import { runtimeScript, targetOf, variablesFor } from './environment.ts';
 import { notify } from './notices.ts';
 import { runScript, type Script } from './script.ts';
 
@@ -16,7 +16,7 @@ interface Started {
 }
 
 /**
- * Does nothing for a server without `migrate`.
+ * Resolves to the servers that it may have connected to. A server without `migrate` has only itself.
  *
  * @param directory - The pool's own.
  * @throws Error if it fails, or may have migrated another server
@@ -26,9 +26,9 @@ export async function runMigrate(
   all: readonly Started[],
   root: string,
   directory: string,
-): Promise<void> {
+): Promise<ServerPlan[]> {
   const script = scriptOf(own);
-  if (script === undefined) return;
+  if (script === undefined) return [own.plan];
   const settings = readSettings(process.env, root, true);
   // Its own server has the variables that two servers share.
   const variables = variablesFor([own, ...all].map(targetOf), settings, directory);
@@ -37,8 +37,11 @@ export async function runMigrate(
   const before = await contacts();
   const timeoutMs = Number(own.plan.options['timeoutMs'] ?? DEFAULT_TIMEOUT_MS);
   await runScript(script, root, { ...process.env, ...variables }, timeoutMs);
-  if ((await contacts()).some((count, index) => count === undefined || count !== before[index]))
-    return;
+  const after = await contacts();
+  const reached = all.filter(
+    (_, index) => after[index] === undefined || after[index] !== before[index],
+  );
+  if (reached.length > 0) return reached.map(({ plan }) => plan);
   const cause = 'migrate ended without connecting to a test server';
   const remedy = 'name the variables that it reads in the option variables';
   const rivals = all.flatMap((each) => rivalsOf(targetOf(each), settings));
@@ -47,10 +50,7 @@ export async function runMigrate(
       `${cause}, and may have changed the server of ${describeSettings(rivals)}; ${remedy}`,
     );
   notify(`${own.plan.name}: ${cause}; ${remedy}`);
-}
-
-function targetOf({ plan: { name, variables }, server: { url, env } }: Started): Target {
-  return { name, variables, url, env };
+  return [];
 }
 
 function scriptOf({

@@ -5,10 +5,17 @@ import { handoverOf } from '../../server/handover.ts';
 import { messageOf } from '../../thrown.ts';
 import type { Configuration, ServerPlan } from '../configuration.ts';
 import { importServer } from '../../stack/packages.ts';
-import { withOwnVariables } from '../own-variables.ts';
+import { withOwnOptions } from '../own-options.ts';
+import type { Target } from '../variables/variables.ts';
+import { targetOf } from './environment.ts';
 import { fingerprintOf, projectFingerprint } from './fingerprint.ts';
 import { runMigrate } from './migrate-step.ts';
-import { Template, type Start } from './template.ts';
+import { Reuse, type Reach } from './reuse.ts';
+import { Source } from './source.ts';
+import { optionsOfCopy, Template, type Start } from './template.ts';
+
+/** Sees the servers before `migrate` does, and may throw. */
+export type Check = (targets: readonly Target[]) => void;
 
 /** One application of the migrations, which may have failed. */
 interface Attempt {
@@ -22,11 +29,13 @@ interface Attempt {
 export class Migrations {
   readonly #configuration: Configuration;
   readonly #directory: string;
+  readonly #check: Check;
   #last: Promise<Attempt | undefined> = Promise.resolve(undefined);
 
   /** @param directory - The pool's own. */
-  constructor(configuration: Configuration, directory: string) {
+  constructor(configuration: Configuration, directory: string, check: Check) {
     this.#directory = directory;
+    this.#check = check;
     this.#configuration = configuration;
   }
 
@@ -50,7 +59,7 @@ export class Migrations {
     // The files of one run share a failure too. In watch mode, the user may have removed its cause elsewhere.
     if ((old !== undefined || !isWatching) && last?.fingerprint === before) return last;
     for (const template of old ?? []) template.retire();
-    const templates = migrate(this.#configuration, this.#directory);
+    const templates = newTemplates(this.#configuration, this.#directory, this.#check);
     await templates.catch(() => undefined);
     const after = fingerprint();
     // Once, that may be the user's edit. Twice in a row, the command itself writes into the project.
@@ -62,29 +71,53 @@ export class Migrations {
   }
 }
 
-async function migrate(
-  { root, servers: plans }: Configuration,
+/** Starts servers, migrates them, and stops them again, as far as the option `reuse` has no data. */
+export async function newTemplates(
+  { root, servers: plans }: Pick<Configuration, 'root' | 'servers'>,
   directory: string,
+  check?: Check,
 ): Promise<Template[]> {
   limitServers();
-  const starting = plans.map(async (given) => {
-    const { module } = await importServer(given.name, join(root, 'package.json'));
-    const plan = withOwnVariables(given, module);
-    // cast: the package checks the options, and has the members of all servers.
-    const start = module.start.bind(module) as unknown as Start;
-    return { plan, start, server: await named(plan, start(plan.options)) };
-  });
+  const planned = await Promise.all(
+    plans.map(async (given) => {
+      const { module, file } = await importServer(given.name, join(root, 'package.json'));
+      // cast: the package checks the options, and has the members of all servers.
+      const start = module.start.bind(module) as unknown as Start;
+      return { plan: withOwnOptions(given, module), start, file };
+    }),
+  );
+  const reuse = await Reuse.open(planned, root);
+  const isNew = ({ plan }: Pick<Original, 'plan'>): boolean => !reuse.found.has(plan.name);
+  // `migrate` gets all servers.
+  const needsAll = planned.some((each) => isNew(each) && each.plan.migrate !== undefined);
+  const starting = planned
+    .filter((each) => needsAll || isNew(each))
+    .map(async ({ plan, start }) => ({
+      plan,
+      start,
+      server: await named(plan, start(firstOptions(plan, reuse))),
+    }));
   try {
     const started = await Promise.all(starting);
-    await migrateAll(started, root, directory);
-    const templates = await templatesOf(started);
+    if (needsAll) check?.(started.map(targetOf));
+    const reach = await migrateAll(started, reuse, root, directory);
+    const templates = await templatesOf(planned, started, reuse, reach);
     // The rest then runs on their warm workers.
     await Promise.allSettled(started.map(({ server }) => server.stop()));
-    return await templates();
+    await reuse.save(() => templates, reach);
+    return templates;
   } catch (error) {
     void Promise.allSettled(starting.map(async (each) => (await each).server.stop()));
     throw error;
+  } finally {
+    reuse.close();
   }
+}
+
+/** The options with which a server gets its `init` and `migrations`, or their earlier result. */
+export function firstOptions(plan: ServerPlan, { found }: Reuse): object {
+  const snapshot = found.get(plan.name);
+  return snapshot === undefined ? { ...plan.options } : optionsOfCopy(plan, snapshot);
 }
 
 /** A server that has loaded its `init` and `migrations`. */
@@ -94,28 +127,35 @@ export interface Original {
   readonly server: Awaited<ReturnType<Start>>;
 }
 
-/** Runs each server's `migrate`, in order. */
+/** Runs each server's `migrate` in order, unless its data was found. */
 export async function migrateAll(
   all: readonly Original[],
+  { found }: Reuse,
   root: string,
   directory: string,
-): Promise<void> {
-  for (const each of all) await named(each.plan, runMigrate(each, all, root, directory));
+): Promise<Reach> {
+  const reach = new Map<ServerPlan, ServerPlan[]>();
+  for (const each of all.filter(({ plan }) => !found.has(plan.name)))
+    reach.set(each.plan, await named(each.plan, runMigrate(each, all, root, directory)));
+  return reach;
 }
 
-/** Makes the templates at its first call, which a command without leases never pays for. */
-export type LazyTemplates = () => Promise<Template[]>;
-
-/** Captures the servers' present data. They keep running. */
-export async function templatesOf(all: readonly Original[]): Promise<LazyTemplates> {
-  const makers = await Promise.all(all.map((each) => named(each.plan, capture(each))));
-  let templates: Promise<Template[]> | undefined;
-  return () => (templates ??= Promise.all(makers.map((make) => make())));
-}
-
-async function capture({ plan, start, server }: Original): Promise<() => Promise<Template>> {
-  const taken = await (handoverOf(server)?.capture() ?? server.snapshot());
-  return async () => new Template(plan, start, typeof taken === 'function' ? await taken() : taken);
+/** Captures the servers' present data, unless it is still that which was found. They keep running. */
+export function templatesOf(
+  planned: readonly Omit<Original, 'server'>[],
+  started: readonly Original[],
+  { found }: Reuse,
+  reach: Reach,
+): Promise<Template[]> {
+  const reached = new Set([...reach.values()].flat().map(({ name }) => name));
+  const templateOf = async ({ plan, start }: Omit<Original, 'server'>): Promise<Template> => {
+    const server = started.find((each) => each.plan.name === plan.name)?.server;
+    const kept = reached.has(plan.name) ? undefined : found.get(plan.name);
+    const taken = kept ?? (server && (await (handoverOf(server)?.capture() ?? server.snapshot())));
+    if (taken === undefined) throw new Error('its function "snapshot" returned no snapshot');
+    return new Template(plan, start, new Source(taken));
+  };
+  return Promise.all(planned.map((each) => named(each.plan, templateOf(each))));
 }
 
 /** Says which server an error is about. */

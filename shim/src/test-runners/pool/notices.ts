@@ -14,3 +14,16 @@ export const isNews = (topic: string): boolean => !topics.has(topic);
 
 /** Returns the warnings that no file has got. */
 export const takeNotices = (): string[] => unsent.splice(0);
+
+/** Records what server packages give to `console.warn`, until the result is called, which returns that. */
+export function recordWarnings(): () => string[] {
+  const [warn, warnings] = [console.warn, new Array<string>()];
+  console.warn = (...args: unknown[]) => {
+    warnings.push(args.join(' '));
+    warn(...args);
+  };
+  return () => {
+    console.warn = warn;
+    return warnings;
+  };
+}

@@ -1,10 +1,14 @@
 /** Lends each worker of a test runner one copy of every server. */
 import { readSettings } from '../variables/settings.ts';
+import { asObject, reportStrays } from '../variables/strays.ts';
+import { unusedWarning } from '../variables/unused.ts';
+import type { Target } from '../variables/variables.ts';
 import type { Configuration } from '../configuration.ts';
 import type { Lease } from '../protocol.ts';
 import { variablesFor } from './environment.ts';
-import { Migrations, type LazyTemplates } from './migrations.ts';
-import { Seat } from './seat.ts';
+import { Migrations } from './migrations.ts';
+import { notify } from './notices.ts';
+import { Seat, usedServers } from './seat.ts';
 import type { Template } from './template.ts';
 
 /** The servers of one worker, by name. Their ports stay the same. */
@@ -31,7 +35,7 @@ export interface Tenant {
 /** Servers for one client of `backtab with`. Their ports are new, so no earlier client reconnects to them. */
 export interface Loan extends Lease {
   /** In the order of `servers`. */
-  readonly seats: readonly Pick<Seat, 'description' | 'beginTest' | 'call'>[];
+  readonly seats: readonly Pick<Seat, 'description' | 'resetLease' | 'seedLease' | 'call'>[];
   /** Closes their ports and connections. It never fails. */
   end(): Promise<void>;
 }
@@ -42,17 +46,25 @@ export class Pool {
   readonly #directory: string;
   readonly #migrations: Pick<Migrations, 'current'>;
   readonly #places: Place[] = [];
+  readonly #lent = new Set<Seat>();
+  /** Those of the last lease. */
+  #targets: readonly Target[] = [];
+  /** Watching for discarded writes costs a connection, which a client that takes a lease for each test is spared. */
+  #watchesLoans = true;
 
   /**
    * @param directory - For temporary files.
-   * @param templates - Those of a caller that has applied the migrations itself.
+   * @param migrations - Those of `backtab with`, which checks the variables itself.
    */
-  constructor(configuration: Configuration, directory: string, templates?: Promise<LazyTemplates>) {
+  constructor(
+    configuration: Configuration,
+    directory: string,
+    migrations?: Pick<Migrations, 'current'>,
+  ) {
     this.#configuration = configuration;
     this.#directory = directory;
-    this.#migrations = templates
-      ? { current: () => templates.then((make) => make()) }
-      : new Migrations(configuration, directory);
+    this.#migrations =
+      migrations ?? new Migrations(configuration, directory, (targets) => this.#check(targets));
   }
 
   /**
@@ -95,12 +107,16 @@ export class Pool {
     const network = isLinked ? `lease-${crypto.randomUUID()}` : undefined;
     const seats: Seat[] = [];
     const end = async (): Promise<void> => {
+      this.#watchesLoans = false;
       await Promise.allSettled(seats.map((seat) => seat.close()));
+      for (const seat of seats) this.#lent.delete(seat);
     };
     try {
       // In order, since a server may look an earlier one up when it starts.
       for (const each of templates)
         seats.push(await Seat.open(network ? each.within(network) : each, this.#directory));
+      for (const seat of seats) this.#lent.add(seat);
+      if (this.#watchesLoans) await Promise.all(seats.map((seat) => seat.beginLease()));
       return { ...this.#describe(seats), seats, end };
     } catch (error) {
       await end();
@@ -108,18 +124,39 @@ export class Pool {
     }
   }
 
+  /** Resolves to the names of the servers that a client has used so far. */
+  async used(): Promise<ReadonlySet<string>> {
+    const seats = [...this.#lent, ...this.#places.flatMap((place) => [...place.seats.values()])];
+    await Promise.allSettled(seats.map(async (seat) => (await seat).noteUse()));
+    return usedServers;
+  }
+
+  /** Resolves to the warning for test files that have not used their servers. */
+  async unusedWarning(): Promise<string | undefined> {
+    const used = await this.used();
+    const settings = readSettings(process.env, this.#configuration.root);
+    return unusedWarning(this.#targets, (name) => used.has(name), settings);
+  }
+
+  #check(targets: readonly Target[]): void {
+    reportStrays(targets, readSettings(process.env, this.#configuration.root), asObject, notify);
+  }
+
   async #lease(seats: Place['seats']): Promise<Lease> {
     const templates = await this.#migrations.current();
     const taken = await Promise.all(
       templates.map((each) => beginFile(seats, each, this.#directory)),
     );
+    const targets = taken.map(({ target }) => target);
+    this.#check(targets);
+    this.#targets = targets;
     return this.#describe(taken);
   }
 
   #describe(taken: readonly Seat[]): Lease {
     const { root } = this.#configuration;
     const servers = taken.map(({ description }) => description);
-    const targets = taken.map(({ description, variables }) => ({ ...description, variables }));
+    const targets = taken.map(({ target }) => target);
     const quiet = taken
       .filter(({ description: { env } }) => 'DATABASE_URL' in env || 'REDIS_URL' in env)
       .map(({ description: { env, port }, counter }) => ({

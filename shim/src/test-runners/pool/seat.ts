@@ -3,11 +3,17 @@ import { join } from 'node:path';
 import { handoverOf, type Address } from '../../server/handover.ts';
 import type { ServerDescription } from '../protocol.ts';
 import type { Server } from '../../server/index.ts';
+import { observerOf } from '../../server/observer.ts';
+import type { Target } from '../variables/variables.ts';
 import { Advisor } from './advisor.ts';
+import { targetOf } from './environment.ts';
 import type { Template } from './template.ts';
 
 /** The members that a test cannot use; see `TestServer`. */
 const LOCAL = /^(connect|snapshot|restore|kill|stop|ref|unref)$/;
+
+/** The names of the servers that a client has used, in any copy. */
+export const usedServers = new Set<string>();
 
 /** One published port, at which copies of a server follow each other. */
 export class Seat {
@@ -17,8 +23,8 @@ export class Seat {
   readonly counter: string;
   readonly #advisor: Advisor;
   #hasLatency = false;
-  /** The option of that name. */
-  readonly variables: Template['plan']['variables'];
+  /** The server, with its options for variables. */
+  readonly target: Target;
   #template: Template;
   /** What the file's tests begin with. */
   #wanted: Template;
@@ -36,7 +42,7 @@ export class Seat {
       Symbol.for('backtab.client.1'),
     ) as ServerDescription['client'];
     this.description = { name: template.plan.name, host, port, url, env, methods, client };
-    this.variables = template.plan.variables;
+    this.target = targetOf({ plan: template.plan, server: address });
     this.counter = join(directory, `resets-${port}`);
     appendFileSync(this.counter, '');
     this.#advisor = new Advisor(template.plan);
@@ -52,8 +58,7 @@ export class Seat {
     try {
       const address = spare && (await handoverOf(spare)?.listenAt());
       const seat = new Seat(template, server, address ?? server, directory);
-      // The first seat may never be reset.
-      if (spare) seat.#startAhead();
+      seat.#startAhead();
       return seat;
     } catch (error) {
       await server.stop();
@@ -95,6 +100,32 @@ export class Seat {
     return this.#inTurn(() => this.#advisor.noteOverlap(this.#server, test));
   }
 
+  /** For a lease of `backtab with`, whose tests are not known. What precedes its first reset may be a fixture's. */
+  beginLease(): Promise<void> {
+    return this.#inTurn(() => this.#advisor.begin(this.#server));
+  }
+
+  resetLease(): Promise<void> {
+    return this.#inTurn(async () => {
+      await this.#advisor.finishLease();
+      await this.#reset();
+    });
+  }
+
+  /** As {@link keep}, and cheap enough to precede each test. */
+  async seedLease(): Promise<void> {
+    const isChanged = await this.#inTurn(async () => {
+      this.#advisor.cancel();
+      return this.#origin !== this.#wanted || (await this.#isUsed());
+    });
+    if (isChanged) await this.keep();
+  }
+
+  /** Updates {@link usedServers}. */
+  noteUse(): Promise<void> {
+    return this.#inTurn(() => this.#noteUse());
+  }
+
   /** A seed keeps its writes, but not a LISTEN, so the advisor watches it. */
   async beginSeed(): Promise<void> {
     await this.beginTest();
@@ -127,11 +158,22 @@ export class Seat {
   /** Frees the port and the server. No call may follow. */
   close(): Promise<void> {
     return this.#inTurn(async () => {
+      await this.#noteUse();
       await this.#counted(() => this.#server.stop());
-      // For the next seat.
-      this.#startAhead();
+      // For the next seat, which has no use for this one's seed.
+      await this.#want(this.#template);
       this.#wanted.seats.delete(this);
     });
+  }
+
+  /** A server that cannot tell counts as used. */
+  async #isUsed(): Promise<boolean> {
+    return (await observerOf(this.#server)?.isUsed()) ?? true;
+  }
+
+  async #noteUse(): Promise<void> {
+    const { name } = this.description;
+    if (!usedServers.has(name) && (await this.#isUsed())) usedServers.add(name);
   }
 
   async #want(template: Template): Promise<void> {
@@ -154,6 +196,7 @@ export class Seat {
 
   async #reset(): Promise<void> {
     this.#hasLatency = false;
+    await this.#noteUse();
     const isFresh =
       this.#origin === this.#wanted && (await handoverOf(this.#server)?.isUntouched());
     if (!isFresh) await this.#counted(() => this.#replace());
@@ -183,7 +226,7 @@ export class Seat {
       }
     } else {
       handoverOf(old)?.clearLogs();
-      await old.restore(wanted.snapshot).catch(async () => {
+      await old.restore(await wanted.source.next()).catch(async () => {
         // A test has made the server exit. Any other cause fails this start too.
         await old.stop();
         this.#server = await wanted.copy({ hostPort: this.description.port });

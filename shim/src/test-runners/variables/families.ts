@@ -12,7 +12,7 @@ export interface Family {
   readonly variables: Readonly<Record<string, 'url' | 'host' | 'port'>>;
   /** A connection string. */
   readonly value: RegExp;
-  /** A word in the name of a variable that may be about such a server. */
+  /** A word that only the names of such a server's variables have. */
   readonly word: RegExp;
   /** What precedes `_HOST` and `_PORT` in well-known variables. */
   readonly prefixes: readonly string[];
@@ -27,7 +27,7 @@ export const families: readonly Family[] = [
     variables: { PGHOST: 'host', PGPORT: 'port', DATABASE_URL: 'url' },
     value:
       /^(jdbc:|db:|prisma\+)?(postg(res(ql)?|is)|pg(sql|x\d?)?)(\+\w+)?:\/\/|^(\w+=\S+ +)*(host|dbname)=[^;]*$/i,
-    word: /(^|_)(PG|POSTGRES|DB(_|HOST)|DATABASE|DIRECT_)/,
+    word: /(^|_)(PG|POSTGRES|PSQL)/i,
     prefixes: ['POSTGRES', 'POSTGRESQL', 'TYPEORM', 'MIKRO_ORM'],
   },
   {
@@ -39,7 +39,7 @@ export const families: readonly Family[] = [
       ...{ MYSQL_TCP_PORT: 'port', MYSQL_PORT: 'port', DATABASE_URL: 'url' },
     },
     value: /^(jdbc:|db:)?(mysql2?|maria(db)?)(\+\w+)?:\/\/|@tcp\(/i,
-    word: /(^|_)(MYSQL|MARIADB|DB(_|HOST)|DATABASE|DIRECT_)/,
+    word: /(^|_)(MYSQL|MARIADB)/i,
     prefixes: ['MYSQL', 'MARIADB', 'TYPEORM', 'MIKRO_ORM'],
   },
   {
@@ -48,10 +48,19 @@ export const families: readonly Family[] = [
     packages: /^(@backtab\/)?(redis|valkey)[^/]*$/,
     variables: { REDIS_URL: 'url' },
     value: /^(redis|valkey)s?:\/\//i,
-    word: /(^|_)(REDIS|VALKEY)/,
+    word: /(^|_)(REDIS|VALKEY)/i,
     prefixes: ['REDIS', 'VALKEY'],
   },
 ];
+
+const ANY_SQL_SERVER = /(^|_)((DB|SQL|RDS)(_|HOST|PORT|$)|DATABASE|DIRECT_)/i;
+
+/** Whether a variable's name suggests a server of this family. */
+export function isNamedFor(family: Family, name: string): boolean {
+  const named = families.filter(({ word }) => word.test(name));
+  if (named.length > 0) return named.includes(family);
+  return family.scheme !== 'redis' && ANY_SQL_SERVER.test(name);
+}
 
 /** The family of a server that sets these variables. */
 export function familyOf(env: object = {}): Family | undefined {

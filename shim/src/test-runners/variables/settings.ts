@@ -28,8 +28,7 @@ const REFERENCE = /\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g;
  */
 export function readSettings(env: NodeJS.ProcessEnv, root: string, isThorough = false): Setting[] {
   const files = [...filesIn(root, isThorough ? 2 : 0), ...filesIn(join(root, 'prisma'), 0)];
-  for (let at = root; !existsSync(join(at, '.git')) && dirname(at) !== at; at = dirname(at))
-    files.push(...filesIn(dirname(at), 0));
+  for (const parent of parentsOf(root)) files.push(...filesIn(parent, 0));
   const all: Setting[] = [
     ...Object.entries(env).map(([name, value = '']) => ({ name, value })),
     ...[...new Set(files)]
@@ -46,6 +45,12 @@ export function readSettings(env: NodeJS.ProcessEnv, root: string, isThorough = 
     });
   };
   return all.map((each) => ({ ...each, value: expand(each) })).filter(({ value }) => value !== '');
+}
+
+/** The directories above a project, as far as its repository reaches. */
+export function parentsOf(root: string): string[] {
+  const isTop = existsSync(join(root, '.git')) || dirname(root) === root;
+  return isTop ? [] : [dirname(root), ...parentsOf(dirname(root))];
 }
 
 /** Names variables with their files, and without their values, which hold passwords. */

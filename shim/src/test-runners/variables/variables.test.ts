@@ -3,8 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { rivalsOf } from './rivals.ts';
 import { describeSettings, readSettings } from './settings.ts';
-import { rivalsOf, variablesOf, type Target } from './variables.ts';
+import { variablesOf, type Target } from './variables.ts';
 
 const OURS = 'postgres://me:p%40ss@127.0.0.1:7/shop';
 const postgres: Target = {

@@ -1,7 +1,8 @@
 /** Decides which variables lead to our servers. `backtab with` and `backtab/test` share this. */
 import { basename, extname } from 'node:path';
 import { dictionary, JsonValue, optional } from '../../json.ts';
-import { familyOf, inFormOf, partNames, partsOf, type Family, type Parts } from './families.ts';
+import { familyOf, inFormOf, partNames, partsOf, type Parts } from './families.ts';
+import { isConnectionString } from './rivals.ts';
 import type { Setting } from './settings.ts';
 
 /** The option `variables`: a template for each, or false to leave it alone. */
@@ -14,6 +15,8 @@ export interface Target {
   /** Packages of earlier releases have none. */
   readonly env?: Readonly<Record<string, string>> | undefined;
   readonly variables?: Templates | undefined;
+  /** The option of that name. */
+  readonly strict?: boolean | undefined;
 }
 
 /**
@@ -101,21 +104,6 @@ export function variablesOf(
 /** libpq refuses to connect with a service that is not defined, and prints this. */
 export const NO_SERVICE = 'backtab: unset PGSERVICE, which names another server';
 
-/** The settings that name a server of the same kind as ours, whether they are well known or not. */
-export function rivalsOf({ env }: Target, settings: readonly Setting[]): Setting[] {
-  const family = familyOf(env);
-  if (family === undefined) return [];
-  const isPart = (name: string): boolean =>
-    family.word.test(name) && /(HOST(NAME|ADDR)?|(_|^PG)PORT|_SERVER|^PGSERVICE)$/.test(name);
-  return settings.filter((each) => isConnectionString(each, family) || isPart(each.name));
-}
-
-function isConnectionString({ name, value }: Setting, family: Family): boolean {
-  // Only dotenvx can read such a value.
-  const isHidden = value.startsWith('encrypted:');
-  return isHidden ? family.word.test(name) && /_UR[LI]/.test(name) : family.value.test(value);
-}
-
 function filledTemplates({ url, variables = {} }: Target): [string, string | false][] {
   const fill = (_: string, part: keyof Parts): string => partsOf(url)[part];
   return Object.entries(variables).map(([name, text]) => [
@@ -152,6 +140,13 @@ function redirections({ url, env }: Target, settings: readonly Setting[]): [stri
     .filter(([name, part]) => part === 'host' || part === 'port' || (isSet(name) && matters(part)))
     .map(([name, part]): [string, string] => [name, parts[part]]);
   return [...whole, ...split];
+}
+
+/** The variables that the option `variables` leaves alone on purpose. */
+export function keptBy(targets: readonly Pick<Target, 'variables'>[]): string[] {
+  return targets.flatMap(({ variables = {} }) =>
+    Object.keys(variables).filter((name) => variables[name] === false),
+  );
 }
 
 /** Sets variables, and removes those that are undefined. */

@@ -1,0 +1,140 @@
+/**
+ * The option `reuse`. The servers that have it share one entry, because a server's `migrate` may write to the others.
+ * An entry is one file, so that a run sees all of it or none.
+ */
+import { utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { readCacheFile, writeCacheFile } from '../../nodejs/cache-files.ts';
+import { cacheDirectory } from '../../nodejs/home.ts';
+import type { Snapshot } from '../../server/index.ts';
+import { decodeSnapshot } from '../../server/snapshot-file.ts';
+import { snapshotOf } from '../../server/snapshot.ts';
+import { messageOf } from '../../thrown.ts';
+import type { ServerPlan } from '../configuration.ts';
+import { privateDirectory } from '../protocol.ts';
+import { notify, recordWarnings } from './notices.ts';
+import { NotReusable, reuseKey, type Keyed } from './reuse-key.ts';
+import type { Template } from './template.ts';
+
+const CACHE = 'test-databases';
+
+interface Entry {
+  readonly key: string;
+  readonly madeAt: string;
+  /** Those of the migrations, which a later run repeats. */
+  readonly warnings: readonly string[];
+  readonly snapshots: readonly (readonly [name: string, file: Uint8Array])[];
+}
+
+/** For each server, those that its `migrate` has connected to. */
+export type Reach = ReadonlyMap<ServerPlan, readonly ServerPlan[]>;
+
+/** One application of a configuration's migrations. No problem of the cache fails it. */
+export class Reuse {
+  /** The migrated data of an earlier run, by the server's name. */
+  readonly found = new Map<string, Snapshot>();
+  readonly #all: readonly Keyed[];
+  readonly #root: string;
+  /** Exists while data is being made that is to be kept. */
+  #making: { readonly key: string; readonly endRecording: () => string[] } | undefined;
+
+  private constructor(all: readonly Keyed[], root: string) {
+    this.#all = all;
+    this.#root = root;
+  }
+
+  /** Looks for an entry. {@link close} must follow. */
+  static async open(all: readonly Keyed[], root: string): Promise<Reuse> {
+    const reuse = new Reuse(all, root);
+    if (!all.some(({ plan }) => plan.reuse)) return reuse;
+    try {
+      const key = reuseKey(all, root);
+      if (!(await reuse.#load(key))) reuse.#making = { key, endRecording: recordWarnings() };
+    } catch (error) {
+      reuse.#refuse(error);
+    }
+    return reuse;
+  }
+
+  /** Keeps the data that has just been migrated, unless it was found. */
+  async save(templates: () => Promise<Template[]> | Template[], reach: Reach): Promise<void> {
+    if (this.#making === undefined) return;
+    const { key, endRecording } = this.#making;
+    const warnings = endRecording();
+    try {
+      checkReach(reach);
+      const snapshots: [string, Uint8Array][] = [];
+      for (const { plan, source } of (await templates()).filter((each) => each.plan.reuse))
+        snapshots.push([plan.name, await (await source.complete()).bytes()]);
+      if (reuseKey(this.#all, this.#root) !== key)
+        throw new NotReusable(
+          'files have changed during the migration; let watch name none that migrate writes',
+        );
+      const entry: Entry = { key, madeAt: new Date().toISOString(), warnings, snapshots };
+      writeCacheFile(fileOf(key), () => serialize(entry));
+    } catch (error) {
+      this.#refuse(error);
+    }
+  }
+
+  close(): void {
+    this.#making?.endRecording();
+    this.#making = undefined;
+  }
+
+  /** Resolves to false if the entry is missing or damaged. */
+  async #load(key: string): Promise<boolean> {
+    const file = fileOf(key);
+    const bytes = readCacheFile(file);
+    if (bytes === undefined) return false;
+    let entry: Entry;
+    try {
+      // cast: `save` has written it.
+      entry = deserialize(bytes) as Entry;
+      if (entry.key !== key) return false;
+      for (const [name, each] of entry.snapshots)
+        this.found.set(name, snapshotOf(await decodeSnapshot(each, file)));
+    } catch {
+      this.found.clear();
+      return false;
+    }
+    try {
+      // The oldest files are removed first.
+      utimesSync(file, new Date(), new Date());
+    } catch {
+      // The cache may be read-only.
+    }
+    for (const warning of entry.warnings) console.warn(warning);
+    notify(
+      `${this.#names}: reused the data that was migrated at ${entry.madeAt.replace(/\.\d+/, '')}`,
+    );
+    return true;
+  }
+
+  #refuse(error: unknown): void {
+    const remedy =
+      error instanceof NotReusable ? '' : '; correct that, or leave out the option reuse';
+    notify(`${this.#names}: the migrated data is not kept, because ${messageOf(error)}${remedy}`);
+  }
+
+  get #names(): string {
+    return this.#all.flatMap(({ plan }) => (plan.reuse ? plan.name : [])).join(', ');
+  }
+}
+
+const fileOf = (key: string): string =>
+  join(cacheDirectory(CACHE) ?? join(privateDirectory(), CACHE), key);
+
+/** @throws NotReusable if leaving out the migrations of the servers with `reuse` would change what the others get */
+function checkReach(reach: Reach): void {
+  for (const [own, reached] of reach) {
+    if (own.reuse && reached.length === 0)
+      throw new NotReusable('migrate has reached no test server; correct its variables');
+    const other = reached.find(({ reuse }) => Boolean(reuse) !== Boolean(own.reuse));
+    if (other !== undefined)
+      throw new NotReusable(
+        `migrate of ${own.name} also connects to ${other.name}; set reuse for both`,
+      );
+  }
+}
