@@ -123,7 +123,10 @@ const nodeRuntime = await Promise.all([
     ...forRunners,
     ...nodeScript,
     inject: [],
-    entryPoints: { ...runnerFiles('test-child', 'guard/dead-end-thread'), 'test-pool-watchdog': `${RUNNERS}/pool/watchdog.ts` },
+    entryPoints: {
+      ...runnerFiles('test-child', 'guard/dead-end-thread'),
+      'test-pool-watchdog': `${RUNNERS}/pool/watchdog.ts`,
+    },
   }),
   ...[nodeModule, nodeScript].map((format) =>
     bundle({ ...forRunners, ...format, entryPoints: { 'test-node': `${RUNNERS}/index.ts` } }),

@@ -10,7 +10,8 @@ import { root, runOk } from './sdk.ts';
 /** Gives a project the checkout's Drizzle and Kysely. */
 export function linkOrms(directory: string): void {
   for (const library of ['node_modules/drizzle-orm', 'node_modules/kysely'])
-    if (!existsSync(join(directory, library))) symlinkSync(join(root, library), join(directory, library));
+    if (!existsSync(join(directory, library)))
+      symlinkSync(join(root, library), join(directory, library));
 }
 
 /** The oldest and the newest that the manual names. */
@@ -20,11 +21,23 @@ export const ormVersions = [
 ] as const;
 
 /** Runs a port's `tests/orm-versions.ts` with those versions. */
-export async function runOrmVersionsInPage(t: TestContext, name: string, versions: readonly string[]): Promise<unknown> {
+export async function runOrmVersionsInPage(
+  t: TestContext,
+  name: string,
+  versions: readonly string[],
+): Promise<unknown> {
   const project = new ServerProject();
   t.after(() => project[Symbol.dispose]());
   const prefix = join(project.directory, 'libraries');
-  await runOk('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--prefix', prefix, ...versions]);
+  await runOk('npm', [
+    'install',
+    '--no-audit',
+    '--no-fund',
+    '--ignore-scripts',
+    '--prefix',
+    prefix,
+    ...versions,
+  ]);
   for (const library of ['node_modules/drizzle-orm', 'node_modules/kysely'])
     renameSync(join(prefix, library), join(project.directory, library));
   await project.install(name);

@@ -70,7 +70,8 @@ export class PageServer {
   goOffline(): () => Promise<void> {
     this.stop();
     const { port } = new URL(this.origin);
-    return () => new Promise((listening) => this.#server.listen(Number(port), '127.0.0.1', listening));
+    return () =>
+      new Promise((listening) => this.#server.listen(Number(port), '127.0.0.1', listening));
   }
 
   /** How many bytes it has sent, with headers. */

@@ -2,7 +2,11 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, beforeEach, test } from 'node:test';
-import { ormVersions, runOrmsInPage, runOrmVersionsInPage } from '../../../tests/support/orms-in-page.ts';
+import {
+  ormVersions,
+  runOrmsInPage,
+  runOrmVersionsInPage,
+} from '../../../tests/support/orms-in-page.ts';
 import { testSqlClient } from '../../../tests/support/sql-clients.ts';
 import { loadPackage, valuesOf } from './testing.ts';
 
@@ -68,7 +72,11 @@ test('text stays text when the mode or the character set changes before it', asy
 
 test('a long text with backslashes fits the packet, whatever the mode and the character set become', async () => {
   const ascii = String.fromCharCode(...Array(128).keys());
-  const texts = [`${'x\\n"中\\\\'.repeat(1e6)}😀`, `${ascii}中\\', @a = 1 -- `.repeat(60_000), `中\\'`.repeat(200)];
+  const texts = [
+    `${'x\\n"中\\\\'.repeat(1e6)}😀`,
+    `${ascii}中\\', @a = 1 -- `.repeat(60_000),
+    `中\\'`.repeat(200),
+  ];
   for (const text of texts) {
     for (const mode of ['NO_BACKSLASH_ESCAPES,ANSI_QUOTES', 'ORACLE,EMPTY_STRING_IS_NULL', '']) {
       const sql = 'SET sql_mode = ?; SET NAMES gbk; SELECT MD5(?) AS hash; SET NAMES utf8mb4';
@@ -77,8 +85,13 @@ test('a long text with backslashes fits the packet, whatever the mode and the ch
     }
   }
   // As a literal does, it takes the collation of the column.
-  await server.query('CREATE OR REPLACE TABLE v (a text COLLATE utf8mb4_swedish_ci); INSERT INTO v VALUES (?)', [texts[2]]);
-  assert.deepEqual((await server.query('SELECT @a AS a FROM v WHERE a = ?', [texts[2]])).rows, [{ a: null }]);
+  await server.query(
+    'CREATE OR REPLACE TABLE v (a text COLLATE utf8mb4_swedish_ci); INSERT INTO v VALUES (?)',
+    [texts[2]],
+  );
+  assert.deepEqual((await server.query('SELECT @a AS a FROM v WHERE a = ?', [texts[2]])).rows, [
+    { a: null },
+  ]);
 });
 
 test('a script leaves no transaction open, even if it is only BEGIN', async () => {

@@ -5,7 +5,11 @@ import { ServerProject } from '../../../release/servers/packed.ts';
 import { shellIn } from '../../../tests/packages/databases/shell.ts';
 import { assumption } from '../../../tests/support/assumption.ts';
 import { assertNamed, formsOf, notText, promise, wrong } from '../../../tests/support/mistakes.ts';
-import { ormVersions, runOrmsInPage, runOrmVersionsInPage } from '../../../tests/support/orms-in-page.ts';
+import {
+  ormVersions,
+  runOrmsInPage,
+  runOrmVersionsInPage,
+} from '../../../tests/support/orms-in-page.ts';
 import { testSqlClient } from '../../../tests/support/sql-clients.ts';
 import type * as Postgres from '../server.ts';
 
@@ -69,8 +73,12 @@ test(exact, async () => {
   );
   await query('CREATE DOMAIN sound AS bytea');
   const [samples16, bytes] = [Int16Array.of(1), Uint8Array.of(1, 0)];
-  assert.deepEqual(await valuesOf('SELECT $1::sound, $2::bytea[], $3::int[]', samples16, [samples16], samples16), [bytes, [bytes], [1]]);
-  for (const type of ['bytea', 'bytea[]']) await assert.rejects(valuesOf(`SELECT $1::${type}`, [1, 2]), /typed array/);
+  assert.deepEqual(
+    await valuesOf('SELECT $1::sound, $2::bytea[], $3::int[]', samples16, [samples16], samples16),
+    [bytes, [bytes], [1]],
+  );
+  for (const type of ['bytea', 'bytea[]'])
+    await assert.rejects(valuesOf(`SELECT $1::${type}`, [1, 2]), /typed array/);
   await query('SET DateStyle = German; SET bytea_output = escape');
   assert.deepEqual(await valuesOf(`SELECT date '2024-01-02', bytea '\\x5cff41'`), [
     '02.01.2024',

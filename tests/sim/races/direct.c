@@ -1,4 +1,5 @@
-// Takes a size for a promise that a file has its data. Its argument names the way in which it writes.
+// Takes a size for a promise that a file has its data. Its argument names the way in which it
+// writes.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <string.h>

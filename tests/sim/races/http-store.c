@@ -36,7 +36,8 @@ static bool Store(const char* key, const char* value) {
   const int file = open("next", O_WRONLY | O_CREAT | O_TRUNC, 0600);
   const bool is_written = dprintf(file, "%s", value) > 0 && fsync(file) == 0;
   close(file);
-  // Its compaction forgets the oldest key that is certain to exist, but only the next start shows that.
+  // Its compaction forgets the oldest key that is certain to exist, but only the next start shows
+  // that.
   static int writes;
   if (Is("compacting") && ++writes == 100) close(creat("compacted", 0600));
   return is_written && rename("next", key) == 0 && SyncNames();

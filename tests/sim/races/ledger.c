@@ -1,5 +1,6 @@
-// A log with two errors that both end it with status 1. It refuses zeros, which loses nothing, and it
-// appends behind a cut record, which loses the later ones. Its argument adds a last line to both.
+// A log with two errors that both end it with status 1. It refuses zeros, which loses nothing, and
+// it appends behind a cut record, which loses the later ones. Its argument adds a last line to
+// both.
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
