@@ -5,7 +5,8 @@
 
 int main(int argc, char **argv) {
   const size_t size = argc > 1 ? (size_t)atoi(argv[1]) << 20 : 0;
-  volatile char *heap = malloc(size);
+  static volatile char *heap;
+  heap = malloc(size);
   for (size_t i = 0; i < size; i += 4096) heap[i] = 1;
   const int log = open("log", O_WRONLY | O_CREAT, 0600);
   for (int i = 0; i < 10; i++) {
