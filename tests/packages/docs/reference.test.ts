@@ -29,7 +29,7 @@ test('the API reference has only signatures, so no example in it escapes being r
 });
 
 test('the entry points export only what they document, and what released packages import', async () => {
-  const released = ['frozenDisks', 'ServerSlot'];
+  const released = ['checks', 'frozenDisks', 'ServerSlot'];
   const hidden: string[] = [];
   function compare(module: object, page: string): void {
     const text = readFileSync(`${reference}/${page}.md`, 'utf8').replaceAll('\\', '');

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 int main(int argc, char **argv) {
-  const size_t size = argc > 1 ? (size_t)atoi(argv[1]) << 20 : 0;
+  const size_t size = argc > 1 ? strtoul(argv[1], NULL, 10) << 20 : 0;
   static volatile char *heap;
   heap = malloc(size);
   for (size_t i = 0; i < size; i += 4096) heap[i] = 1;
