@@ -14,53 +14,24 @@ interface Headline {
 
 const HEADLINES: readonly Headline[] = [
   {
-    title: 'PostgreSQL: 300 tests, with a fresh database each',
-    what: /300 tests, a database each/,
-    baseline: 'Linux',
-    unit: 's',
-  },
-  {
-    title: 'PostgreSQL: 30 such tests, or 300 that never reset',
-    what: /30 tests|never reset/,
-    baseline: 'Linux',
-    unit: 's',
-  },
-  {
-    title: 'CPU time of these suites',
-    what: /^(Vitest|pytest):/,
-    baseline: 'Linux',
-    unit: 'CPU s',
-  },
-  {
-    title: 'Peak memory of these suites',
-    what: /^(Vitest|pytest):/,
-    baseline: 'Linux',
-    unit: 'MiB',
-  },
-  {
-    title: 'PostgreSQL: 300 tests, with a fresh database each',
-    what: /^A Vitest suite/,
-    baseline: 'PGlite',
-  },
-  {
-    title: 'PostgreSQL: start, copy or reset',
-    what: /^(Import|A start|A fresh copy|A reset)/,
-    baseline: 'PGlite',
-  },
-  { title: 'PostgreSQL: short statements', what: /short statements/, baseline: 'PGlite' },
-  { title: 'PostgreSQL: `pgbench`', what: /^`pgbench`/, baseline: 'Linux' },
-  { title: 'Redis `SET`, 50 clients', what: /^Redis/, baseline: 'Linux' },
-  { title: 'Lua, SQLite and zlib: computation', what: /^(Lua|SQLite|zlib)/, baseline: 'Linux' },
-  {
-    title: 'Append and `fsync`, with `opfs` or without',
+    title: 'Files: append and `fsync`',
     what: /^Append/,
     baseline: 'A bare IndexedDB commit',
   },
   {
-    title: 'TCP round trip between tabs',
+    title: 'Sockets: a TCP round trip between tabs',
     what: /^TCP round trip/,
     baseline: 'A bare `BroadcastChannel`',
   },
+  { title: 'Computation: Lua, SQLite and zlib', what: /^(Lua|SQLite|zlib)/, baseline: 'Linux' },
+  {
+    title: 'PostgreSQL: suites of 30 or 300 tests',
+    what: /300 tests, a database each|30 tests|never reset/,
+    baseline: 'Linux',
+    unit: 's',
+  },
+  { title: 'PostgreSQL: `pgbench`', what: /^`pgbench`/, baseline: 'Linux' },
+  { title: 'Redis: `SET` from 50 clients', what: /^Redis/, baseline: 'Linux' },
 ];
 
 const ratioOf = ({ value, baseline }: Row): number => value / (baseline?.value ?? NaN);
