@@ -85,7 +85,7 @@ class PageLayout extends Help {
       ...lists.filter(isCommands),
       ...lists.filter((list) => !isCommands(list)),
       ...(page.notes ?? []).map(paragraph),
-      paragraph(`Documentation: docs/${page.manual} in backtab's repository`),
+      paragraph(`Documentation: docs/${page.manual} in backtab's package`),
     ];
     return `${sections.join('\n\n')}\n`;
   }
