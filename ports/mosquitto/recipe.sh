@@ -12,7 +12,8 @@ example="{ disk: 'broker' }"
 programs() {
   local options=(WITH_TLS=no WITH_CJSON=no WITH_SHARED_LIBRARIES=no WITH_STATIC_LIBRARIES=yes)
   make -C lib "${options[@]}" libmosquitto.a
-  make -C src "${options[@]}" mosquitto
+  compile -fno-exceptions -c "$port/src/rename.cc"
+  make -C src "${options[@]}" LDADD="$PWD/rename.o -Wl,--wrap=rename" mosquitto
   make -C client "${options[@]}" static_pub static_sub
   finish src/mosquitto client/mosquitto_{pub,sub}
 }
