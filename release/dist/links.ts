@@ -1,8 +1,8 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** A link to a relative path. Its text may contain code, but no bracket. */
-const LINK = /(?<!!)\[([^[\]\n]+)\]\((?![a-z]+:|#)([^)#\s]+)(?:#[^)]*)?\)/g;
+/** A link or an image with a relative path. Its text may contain code, but no bracket. */
+const LINK = /!?\[([^[\]\n]+)\]\((?![a-z]+:|#)([^)#\s]+)(?:#[^)]*)?\)/g;
 
 /** In a package's pages, replaces each link to a file that only a checkout has by the path of that file. */
 export function replaceMissingLinks(directory: string): void {
