@@ -250,8 +250,8 @@ dist: fresh-typescript
 	@$(node) release/dist/main.ts $(if $(filter-out undefined,$(origin PORTS)),--ports '$(PORTS)') \
 	  $(if $(filter-out undefined,$(origin SERVERS)),--servers '$(SERVERS)')
 
-publish:
-	@sdk/setup.sh npm
+publish: components := npm
+publish: $(generated)
 	@$(node) release/publish.ts --packages '$(PACKAGE)' '$(REGISTRY)'
 
 minimal: typescript
