@@ -3,11 +3,12 @@ import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { root } from '../builder/checkout.ts';
 import { digest } from '../builder/digest.ts';
+import { portsNamedIn } from '../builder/ports/keys.ts';
 import { jobsOf, type Group } from '../tests/support/group.ts';
 import { groupsOf, portsOf } from './division.ts';
 import { gitIds } from './git-ids.ts';
 import { parts, type PartName } from './parts.ts';
-import { filesUsedBy } from './sources.ts';
+import { filesUsedBy, SEPARATE } from './sources.ts';
 
 /** These report on the runs. */
 const RESULTS = /^(verified\.json|CHANGELOG\.md|docs\/reference\/(support|performance)\.md)$/;
@@ -20,9 +21,6 @@ const PACKING =
   /^(sdk\/(?!tests\/)|builder\/|release\/servers\/|(ports\/[^/]+|(tools\/)?package(-lock)?\.json|tsconfig\.json|LICENSE)$)/;
 const SCRIPT = /\.[cm]?[jt]s$/;
 
-/** These count only where a part uses them. */
-const SEPARATE = /^(docs|ports|bench|\.ci|\.github)\/|^(tests|sdk\/tests|release|tools)\/.*\.ts$/;
-
 const isBelow = (folders: Iterable<string>, file: string): boolean =>
   [...folders].some((folder) => file.startsWith(`${folder}/`));
 
@@ -32,8 +30,8 @@ function portFoldersOf(name: PartName, files: readonly string[]): Set<string> {
   const scripts = files.filter((file) => file.endsWith('.sh'));
   for (const folder of folders) {
     for (const file of scripts.filter((each) => isBelow([folder], each))) {
-      const named = readFileSync(join(root, file), 'utf8').matchAll(/\$\{?ports\}?"?\/([\w.-]+)/g);
-      for (const [, other] of named) folders.add(`ports/${other}`);
+      for (const other of portsNamedIn(readFileSync(join(root, file), 'utf8')))
+        folders.add(`ports/${other}`);
     }
   }
   return folders.add('ports/shared');

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 /** These count only for the tests that use them: pages, ports, tests, and the scripts around the product. */
-const SEPARATE =
+export const SEPARATE =
   /^(docs|ports|bench|\.ci|\.github)\/|^[^/]+\.md$|^verified\.json$|README\.md$|\.test\.ts$|^(tests|sdk\/tests|release|tools)\/.*\.ts$/;
 
 /** Outside these, a string such as README.md is not a path in the checkout. */

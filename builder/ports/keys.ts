@@ -83,6 +83,10 @@ const NOT_AN_INPUT = /^(recipe\.sh|(cluster|start)\.json)$|\.(ts|md)$/;
 /** None of our recipes builds from its folder `tests`, but a user's may. */
 const NOT_OUR_INPUT = new RegExp(`${NOT_AN_INPUT.source}|^tests/`);
 
+/** The folders that a shell script refers to as `$ports/NAME`. */
+export const portsNamedIn = (script: string): string[] =>
+  Array.from(script.matchAll(/\$\{?ports\}?"?\/([\w.-]+)/g), ([, name = '']) => name);
+
 /**
  * A digest of a recipe, with the files of each port's folder that it or their scripts refer to.
  *
@@ -96,9 +100,7 @@ export function recipeKey(recipe: Recipe, ports: string, isLinking: boolean): st
     .replaceAll(`${ports}/`, '$ports/');
   const foldersIn = (script: string): string[] => [
     ...(/\$\{?port\b/.test(script) ? [recipe.folder] : []),
-    ...Array.from(script.matchAll(/\$\{?ports\}?"?\/([\w.-]+)/g), ([, name = '']) =>
-      join(ports, name),
-    ),
+    ...portsNamedIn(script).map((name) => join(ports, name)),
   ];
   const folders = new Set(foldersIn(text));
   for (const folder of folders) {
