@@ -97,15 +97,12 @@ for (const seed of testSeeds(roundsSetting(2, 20))) {
     const wits = signatures.map((types) => types.map(({ wit }) => wit));
     const program = await echoing(random.definitions, wits);
     let [received, answer]: unknown[] = [];
-    let isForJco = false;
     const importOf =
       ([result = '']: string[]) =>
       (...args: unknown[]): unknown => {
         received = args;
         if (!result.startsWith('result')) return answer;
         const { tag, val } = answer as { tag: string; val: unknown };
-        // jco would take an inner result for the outer one.
-        if (isForJco) return answer;
         if (tag === 'ok') return val;
         throw Object.assign(new Error('expected'), { payload: val });
       };
@@ -125,9 +122,7 @@ for (const seed of testSeeds(roundsSetting(2, 20))) {
       for (let round = 0; round < 5; round++) {
         const args = params.map((param) => param.value());
         answer = result?.value();
-        isForJco = true;
         const expected = [await outcomeOf(() => theirs[`pass${i}`](...args)), received];
-        isForJco = false;
         const actual = [await outcomeOf(() => ours[`pass${i}`](...args)), received];
         assert.deepEqual(actual, expected, what);
         assert.deepEqual(received, args, what);
