@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
+import { toolchain } from '../../builder/checkout.ts';
 import { backtabCommand } from '../../release/installed.ts';
 import { ServerProject } from '../../release/servers/packed.ts';
 import { root, run, runOk } from '../support/sdk.ts';
@@ -45,6 +46,7 @@ for (const { version, stem, needs } of chosen) {
     writeFileSync(join(bin, 'manual'), manual, { mode: 0o755 });
     const env = {
       PATH: `${bin}:${process.env['PATH']}`,
+      BACKTAB_TOOLCHAIN: toolchain,
       BACKTAB_PREFIX: join(cwd, 'prefix'),
       BACKTAB_DISKS: join(cwd, 'disks'),
       MAKEFLAGS: undefined,
