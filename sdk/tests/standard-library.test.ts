@@ -100,15 +100,37 @@ test("<numeric> has __gcd, and a program's own clock_cast has precedence", longO
   await runOk(drivers.cxx, ['-std=c++20', ...syntaxOnly], { stdin });
 });
 
+const signedShuffle = [
+  'struct Signed { using result_type = int; int operator()();',
+  'static constexpr int min() { return 0; } static constexpr int max() { return 99; } };',
+  'void f(int* p) { std::shuffle(p, p + 2, Signed{}); }',
+].join(' ');
+
+test('std::wcout stops at a character that its locale lacks', longOnly, async (t) => {
+  const program = join(temporaryDirectory(t), 'program.wasm');
+  const stdin = `#include <iostream>
+    int main() {
+      std::wcout << L"a\\u00e9b" << std::flush;
+      if (std::wcout) return 1;
+      std::wcout.clear();
+      std::wcout.imbue(std::locale("C.UTF-8"));
+      std::wcout << L" c\\u00e9d";
+    }`;
+  await runOk(drivers.cxx, ['-xc++', '-', '-o', program], { stdin });
+  assert.equal((await runProgram(program)).stdout, 'a céd');
+});
+
 test("the guide's table lists only what g++ has and this library lacks", longOnly, async () => {
   const guide = readFileSync(join(root, 'docs/guide/languages.md'), 'utf8');
   const version = parseInt((await runOk('g++', ['-dumpversion'])).stdout);
-  const uses = [...guide.matchAll(/^\| (.*) \| (\d\d) \|/gm)].flatMap(([, cell = '', since]) =>
-    Array.from(cell.matchAll(/`(.*?)`/g), ([, name = '']) => {
-      let line = name.endsWith('>') ? `static_assert(sizeof(${name}) > 0);` : `using ${name};`;
-      if (name.startsWith('<')) line = `\n#if !__has_include(${name})\n#error ${name}\n#endif`;
-      return { name, line, isInGcc: Number(since) <= version };
-    }),
+  const uses = [...guide.matchAll(/^\| (?!.*wcout)(.*) \| (\d\d) \|/gm)].flatMap(
+    ([, cell = '', since]) =>
+      Array.from(cell.matchAll(/`(.*?)`/g), ([, name = '']) => {
+        let line = name.endsWith('>') ? `static_assert(sizeof(${name}) > 0);` : `using ${name};`;
+        if (name.startsWith('<')) line = `\n#if !__has_include(${name})\n#error ${name}\n#endif`;
+        if (name === 'std::shuffle') line = signedShuffle;
+        return { name, line, isInGcc: Number(since) <= version };
+      }),
   );
   assert(uses.length > 15);
   const check = (compiler: string, flag: string, chosen: typeof uses) => {
