@@ -26,6 +26,9 @@ const SETTING = /^(RAFT_|BACKTAB_(?!STORE|TOOLCHAIN|INSTALLED|NO_BUILD|TEST_JOBS
 /** What the package `backtab` has of the pages and the ports, which count where they are used. */
 const SHIPPED_SOURCES = /^ports\/.*\/|\.md$/;
 
+/** What tests add to the bundled pages. If it counted, the first run would void its own passes. */
+const MADE_BY_TESTS = /^(years-\w+\.wasm|sample-failure\.json)$/;
+
 function checkoutFiles(): string[] {
   const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
   return execFileSync('git', args, { cwd: root, encoding: 'utf8' })
@@ -133,7 +136,7 @@ export class Memory implements Hooks {
       [process.arch, process.getuid?.() === 0],
       [...browsers, 'g++'].map((program) => outputOf([program, '--version'])),
       digestOfPath(join(toolchain, 'versions')),
-      ['build/pages', 'build/tests'].map((path) => digestOfPath(join(root, path))),
+      ['build/pages', 'build/tests'].map((path) => digestOfPath(join(root, path), MADE_BY_TESTS)),
       lockedTools(),
       this.#installation && digestOfPath(this.#installation.runtime, SHIPPED_SOURCES),
     ]);
