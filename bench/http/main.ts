@@ -23,7 +23,7 @@ const ROUNDS = 3;
 type Start = (port: number) => () => unknown;
 
 installWrk();
-const jcoCommand = jco();
+const jcoCommand = await jco();
 const tool = new Tool(browserSetting());
 
 function inJco(component: string, ...flags: string[]): Start {
@@ -62,7 +62,7 @@ async function measure(servers: readonly Start[]): Promise<number[]> {
   }
 }
 
-const components = { Rust: rustHandler(), JavaScript: componentize('bench/http/handler.js') };
+const components = { Rust: rustHandler(), JavaScript: await componentize('bench/http/handler.js') };
 const results: Record<string, Record<'jco' | 'tab', number>> = {};
 try {
   for (const [language, path] of Object.entries(components)) {

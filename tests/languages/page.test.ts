@@ -5,5 +5,5 @@ import { useCompiler } from '../support/languages.ts';
 
 useCompiler('rust');
 useCompiler('go');
-jco();
+await jco();
 testPage('docs/guide/languages.md');

@@ -1,15 +1,8 @@
 /** Builds wasi:http components with Rust and with `jco componentize`, below build/http. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { withLock } from '../../../builder/toolchain/lock.ts';
 import { root } from '../../support/tool.ts';
 import { useCompiler } from '../../support/languages.ts';
 
@@ -19,10 +12,17 @@ const directory = join(root, 'build/http');
 const ENGINE_WASI = '0.2.10';
 
 /** Installs a current jco, and returns its command. The project's own cannot read a directory of WIT. */
-export function jco(): string {
+export async function jco(): Promise<string> {
+  const manifest = readFileSync(join(import.meta.dirname, 'package.json'), 'utf8');
+  const stamp = join(directory, 'node_modules/.installed');
   mkdirSync(directory, { recursive: true });
-  copyFileSync(join(import.meta.dirname, 'package.json'), join(directory, 'package.json'));
-  execFileSync('npm', ['install', '--silent', '--no-package-lock'], { cwd: directory });
+  // Concurrent test files share this installation, so npm must not change it while one of them uses it.
+  await withLock(join(directory, 'install.pid'), () => {
+    if (existsSync(stamp) && readFileSync(stamp, 'utf8') === manifest) return;
+    writeFileSync(join(directory, 'package.json'), manifest);
+    execFileSync('npm', ['install', '--loglevel=error', '--no-package-lock'], { cwd: directory });
+    writeFileSync(stamp, manifest);
+  });
   return join(directory, 'node_modules/.bin/jco');
 }
 
@@ -59,10 +59,13 @@ export function rustHandler(): string {
  * @param source - its path from the root of the checkout
  * @param exported - the interface that it exports, without version
  */
-export function componentize(source: string, exported = 'wasi:http/incoming-handler'): string {
+export async function componentize(
+  source: string,
+  exported = 'wasi:http/incoming-handler',
+): Promise<string> {
+  const command = await jco();
   const name = basename(source.replaceAll('/', '-'), '.js');
   return built(join(root, source), name, (output) => {
-    const command = jco();
     const wit = join(directory, name);
     const wasi = join(directory, 'node_modules/@bytecodealliance/jco/lib/wit/builtin/0.2.12');
     mkdirSync(join(wit, 'deps'), { recursive: true });

@@ -36,7 +36,7 @@ for (const [language, build] of Object.entries({
   javascript: () => componentize('tests/languages/http/programs/handler.js'),
 })) {
   test(`a handler in ${language} streams, calls a node, and survives failures and load`, async () => {
-    const { port, ask, text, stop } = await serve(language, build());
+    const { port, ask, text, stop } = await serve(language, await build());
     const body = randomBytes(5_000_000);
     assert(body.equals(await (await ask('/echo', { method: 'POST', body })).bytes()));
     assert.equal(await text('/proxy?web'), 'request 1\n');
@@ -72,7 +72,7 @@ test('files outlast requests and the node', async () => {
 
 test('a command in JavaScript fetches from a node and prints', async () => {
   const { stop } = await serve('client', rustHandler());
-  const client = componentize('tests/languages/http/programs/client.js', 'wasi:cli/run');
+  const client = await componentize('tests/languages/http/programs/client.js', 'wasi:cli/run');
   const { status, stdout, stderr } = await tool.run(['--network=client', client]);
   assert.deepEqual([status, stdout, stderr], [0, 'request 1\n\n', '']);
   await stop();

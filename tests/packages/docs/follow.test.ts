@@ -7,5 +7,5 @@ import { isLong } from '../../support/settings.ts';
 
 const page = chosenPage();
 // Pages are followed without a network.
-if (isLong() && blocksOf(page).some(({ text }) => text.includes('jco '))) jco();
+if (isLong() && blocksOf(page).some(({ text }) => text.includes('jco '))) await jco();
 testPage(page);
