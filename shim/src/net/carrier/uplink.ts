@@ -3,6 +3,7 @@ import { type Family, hostAddress, hostNumber, type IpAddress, sameAddress } fro
 import type { Carrier, Channel } from './carrier.ts';
 import type { Counters } from '../counters.ts';
 import { type Directory, nodeChannel } from '../directory/directory.ts';
+import { NetError } from '../errors.ts';
 import { decodeControlFrame, type NodeFrame } from '../frame.ts';
 import { Peers } from '../directory/peers.ts';
 import { ConnectionChannels } from '../tcp/trunks.ts';
@@ -37,6 +38,7 @@ export class Uplink {
   /** Frames for all nodes that wait for the directory's answer. */
   #waiting: { readonly frame: ArrayBuffer; readonly isFor: (host: number) => boolean }[] = [];
   #waitingBytes = 0;
+  #isClosed = false;
 
   constructor(
     host: Host,
@@ -66,6 +68,19 @@ export class Uplink {
     );
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /**
+   * A program outlives the loss of its node's locks, but another node may have its address by then.
+   *
+   * @throws NetError ENETDOWN if the node has left its network
+   */
+  checkOpen(): void {
+    if (this.#isClosed) throw new NetError('ENETDOWN', 'this node has left its network');
+  }
+
   /** The node's address of a family. */
   address(family: Family): IpAddress {
     return hostAddress(family, this.directory.node.host);
@@ -87,7 +102,7 @@ export class Uplink {
    */
   post(address: IpAddress, frame: ArrayBuffer): void {
     const host = hostNumber(address);
-    if (host === undefined) return;
+    if (host === undefined || this.#isClosed) return;
     let outbound = this.#outbound.get(host);
     if (outbound === undefined) {
       const name = nodeChannel(this.directory.network, host);
@@ -143,6 +158,7 @@ export class Uplink {
 
   /** Closes the node's channels and ends its watches. */
   close(): void {
+    this.#isClosed = true;
     this.#waiting = [];
     this.#unwatch();
     this.#inbound.close();

@@ -23,6 +23,7 @@ export class Peers {
   readonly #directory: Directory;
   readonly #peers = new Map<string, Peer>();
   readonly #dead = new Set<string>();
+  #isClosed = false;
 
   constructor(directory: Directory) {
     this.#directory = directory;
@@ -30,6 +31,8 @@ export class Peers {
 
   /** Tells `dependent` when the node `id` dies; soon, if it is dead already. */
   add(id: string, dependent: Dependent): void {
+    // A kill can come while a connection is being established.
+    if (this.#isClosed) return;
     let peer = this.#peers.get(id);
     if (peer === undefined) {
       const unwatch = this.#directory.watch(id, (isSilent = false) => this.#died(id, isSilent));
@@ -66,6 +69,7 @@ export class Peers {
 
   /** Ends all watches. */
   close(): void {
+    this.#isClosed = true;
     for (const { unwatch } of this.#peers.values()) unwatch();
     this.#peers.clear();
   }

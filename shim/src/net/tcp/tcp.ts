@@ -537,6 +537,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     local: SocketAddress,
     remote: SocketAddress,
   ): () => void {
+    uplink.checkOpen();
     const token = randomId(this.host);
     const window = firstWindow(socket.options);
     let connection: Connection | undefined;
@@ -579,6 +580,12 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     const route = { node: uplink.directory.node.id, source: local, destination: remote };
     let attempts = 0;
     handshake.run(failed, () => {
+      // After a kill within `connect`, the socket cannot cancel this handshake.
+      if (uplink.isClosed) {
+        handshake.end();
+        wire.close();
+        return;
+      }
       const isFirst = attempts++ === 0;
       if (!isFirst) this.#counters.handshakesRepeated++;
       // The request travels while the directory is asked: whoever answers first decides. But a listener

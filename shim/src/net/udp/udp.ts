@@ -368,6 +368,7 @@ export class UdpLayer {
       throw new NetError('EINVAL', 'a socket bound to loopback cannot leave the node');
     }
     this.#access.checkConnect(destination);
+    uplink.checkOpen();
     const route = { node: uplink.directory.node.id, source, destination };
     uplink.post(destination.address, encodeDatagram(route, payload));
   }
@@ -389,6 +390,7 @@ export class UdpLayer {
     const { loops, leavesNode } = isMulticast(address) ? settings : defaultMulticast;
     if (loops || onLoopback) this.#deliverToAll({ source, destination, payload });
     if (uplink === undefined || onLoopback || !leavesNode) return;
+    uplink.checkOpen();
     uplink.postToAll(
       encodeDatagram({ node: uplink.directory.node.id, source, destination }, payload),
       (host) => this.#access.allowsConnect({ address: hostAddress(address.family, host), port }),
