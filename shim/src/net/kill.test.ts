@@ -29,7 +29,10 @@ async function leftAfterKill(nth: number, hasFaults: boolean): Promise<object | 
   locks.watch = (...args) => {
     const unwatch = watch(...args);
     watches.add(unwatch);
-    return () => (watches.delete(unwatch), unwatch());
+    return () => {
+      watches.delete(unwatch);
+      unwatch();
+    };
   };
   const faulty = hasFaults ? new FaultyCarrier(host, base, network) : undefined;
   const victim = await Stack.create({ host, network, locks, carrier: faulty ?? base });
@@ -71,11 +74,13 @@ async function leftAfterKill(nth: number, hasFaults: boolean): Promise<object | 
 for (const hasFaults of [false, true]) {
   const kind = hasFaults ? 'with' : 'without';
   test(`a kill at any reading of the clock leaves nothing, ${kind} fault injection`, async () => {
-    for (let nth = 1; ; nth++) {
+    let nth = 1;
+    for (; ; nth++) {
       const left = await leftAfterKill(nth, hasFaults);
-      if (left === undefined) return assert.ok(nth > 1);
+      if (left === undefined) break;
       assert.deepEqual({ nth, ...left }, { nth, channels: 0, watches: 0 });
     }
+    assert.ok(nth > 1);
   });
 }
 
