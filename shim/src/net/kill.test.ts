@@ -6,6 +6,9 @@ import { ManualHost, testHost } from '../host/testing/hosts.ts';
 import { timeSliceOf } from '../host/time-slice.ts';
 import { FaultyCarrier } from './carrier/faulty.ts';
 import { MemoryCarrier } from './carrier/memory.ts';
+import { Uplink } from './carrier/uplink.ts';
+import { newCounters } from './counters.ts';
+import { Directory } from './directory/directory.ts';
 import { Stack } from './stack.ts';
 import { memoryNetwork } from './testing/placements.ts';
 import { at, bytesOf, connected, listening, netError } from './testing/sockets.ts';
@@ -101,4 +104,16 @@ test('a stack that has left its network reaches no other node', async (t) => {
   for (const address of ['10.0.0.1', '255.255.255.255'])
     assert.throws(() => socket.send(bytesOf('hello'), at(address, 7000)), netError('ENETDOWN'));
   assert.equal(carrier.channels, channels);
+});
+
+// A kill can come between a check and the frame that follows it.
+test('a closed uplink opens no channel for a frame', async (t) => {
+  const [carrier, locks] = [new MemoryCarrier(testHost), new MemoryLocks(testHost).holder()];
+  const directory = await Directory.join(locks, network, 'node', 'first', '1'.repeat(32));
+  t.after(() => directory.leave());
+  const events = { receive: () => assert.fail(), expired: () => assert.fail() };
+  const uplink = new Uplink(new ManualHost(), directory, carrier, newCounters(), events);
+  uplink.close();
+  uplink.post(at('10.0.0.2', 7000).address, new ArrayBuffer(1));
+  assert.equal(carrier.channels, 0);
 });
