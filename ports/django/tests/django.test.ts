@@ -89,8 +89,10 @@ for (const browser of browserNames) {
     test('the queue works again after Redis and the worker were killed', async () => {
       await tab.kill('redis');
       await tab.kill('worker');
-      await tab.printed('redis', /restarting[^]*Ready to accept/);
+      // The postcard must wait for Redis, as it does right after the first page.
+      await tab.printed('redis', /restarting/);
       await send('After the kills');
+      await tab.printed('redis', /restarting[^]*Ready to accept/);
       await painted();
     });
 

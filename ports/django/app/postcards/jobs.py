@@ -22,6 +22,8 @@ def queue() -> "Queue":
 
     # Redis starts after the site, and restarts after a kill.
     retry = Retry(ConstantBackoff(0.5), 20)
+    # By default, a refused connection or an unknown host is not tried again.
+    retry.update_supported_errors([OSError])
     return Queue("postcards", connection=Redis(settings.REDIS_HOST, retry=retry))
 
 
