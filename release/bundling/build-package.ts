@@ -3,11 +3,12 @@
  * below build/cli.
  */
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import type { Plugin } from 'esbuild';
 import manifest from '../../package.json' with { type: 'json' };
 import { bundle, forTool } from './bundle.ts';
 import './cli.mjs';
+import { withoutDocComments } from './doc-comments.ts';
 import { externalLibrary } from './external-library.mjs';
 import { nodeModule, nodeScript, writeDevelopmentEntry, writeRequireEntry } from './node-bundle.ts';
 import { writeNotices } from './notices.mjs';
@@ -61,6 +62,9 @@ const layers = await bundle({
   outdir: 'shim/dist',
   plugins: [externalLibrary({ 'index.ts': 'backtab' })],
 });
+// A page without a bundler downloads them as they are, before its first program.
+for (const path of ['index', 'server', 'stack'].map((name) => `shim/dist/${name}.js`))
+  writeFileSync(path, withoutDocComments(readFileSync(path, 'utf8')));
 const forNode = { sourcemap: true, outdir: 'shim/dist' };
 // An old Node.js gets as far as the message about its version.
 const forRunners = { outdir: 'shim/dist', target: forTool.target };
