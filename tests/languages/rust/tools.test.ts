@@ -59,7 +59,23 @@ test("simulated tests have their package's files and programs, and obey --jobs",
 test("stacker grows the stack, and an overflow names Rust's remedy", () => {
   project.cargo('run -p deep');
   assert.match(project.cargo('run -p deep main', 139), /main thread; RUSTFLAGS=-Clink-arg=-Wl,/);
-  assert.match(project.cargo('run -p deep thread', 139), /; RUST_MIN_STACK or thread::Builder/);
+});
+
+test("a thread's overflow is reported by Rust's handler as on Linux, and else with the remedy", (context) => {
+  const report = /has overflowed its stack\nfatal runtime error: stack overflow/;
+  assert.match(project.cargo('run -p deep thread', 134), report);
+  const unhandled = copyOfTool(temporaryDirectory(context), {
+    'src/main.rs': `
+      unsafe extern "C" { fn signal(number: i32, handler: usize) -> usize; }
+      const SIGSEGV: i32 = 11;
+      const SIG_DFL: usize = 0;
+      fn descend(frame: [u8; 500]) { if frame[0] > 0 { descend(std::hint::black_box(frame)) } }
+      fn main() {
+          unsafe { signal(SIGSEGV, SIG_DFL) };
+          std::thread::spawn(|| descend([1; 500])).join().unwrap();
+      }`,
+  });
+  assert.match(unhandled.cargo('run --bin tool', 139), /; RUST_MIN_STACK or thread::Builder/);
 });
 
 test("the published jemalloc-sys's refusal of wasm32 is lifted, also after a native build", (context) => {
