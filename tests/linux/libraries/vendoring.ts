@@ -9,6 +9,9 @@ import { download, lock, unpack } from '../../../builder/toolchain/debian.ts';
 import { backtabCommand } from '../../../release/installed.ts';
 import { runOk } from '../../support/sdk.ts';
 
+// An installed package would look for a toolchain of its own.
+process.env['BACKTAB_TOOLCHAIN'] = toolchain;
+
 /** Unpacks the source of `PACKAGE` or `PACKAGE/RELEASE`, without Debian's patches. */
 export async function unpackSource(source: string, directory: string): Promise<void> {
   const [name = '', release = 'trixie'] = source.split('/');
