@@ -7,7 +7,7 @@ const names = ['database-life', 'examples-firefox', 'native', 'rust'];
 
 const files = new Set(
   globSync(
-    testFiles(`cli/tests/{exit,tool} examples/rust/rust examples/stack/stack
+    testFiles(`cli/tests/{exit,tool} examples/rust/rust examples/stack/*
       ports/redis/tests/{client,own-database,reuse,sim,test-pool,test-runners}
       release/dist/pack site/gallery-restore tools/ccache/ccache tools/lint/sources
       sdk/tests/{build-commands,busy-nodes,collectors,concurrent-ports,control-flow,demo-setup,exec-commands}

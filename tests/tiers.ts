@@ -302,7 +302,7 @@ const listed: Record<string, Group[]> = {
     ...withLong(node('nodejs', 'tests/nodejs/*'), 'tests/nodejs/{example,host-directory,stuck}', {
       ports: ['redis'],
     }),
-    node('nodejs', 'tests/durability/crash/nodejs-kills', durability),
+    node('nodejs', 'tests/durability/crash/nodejs-kills', { ...durability, seconds: 10 }),
     // The first two need namespaces.
     ...withLong(
       node('raftd', 'raft-{wasm,sim}/**/*', { ...durability, cores: 0.25, seconds: 10 }),
@@ -313,6 +313,7 @@ const listed: Record<string, Group[]> = {
       node('power-loss', 'tests/durability/crash/!(*-kills|storage|raft-storage)', {
         ...durability,
         cores: 0.5,
+        seconds: 10,
       }),
       'tests/durability/crash/migration',
     ),
