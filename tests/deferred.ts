@@ -3,21 +3,24 @@ import { globSync } from 'node:fs';
 import { jobsOf, testFiles, type Group } from './support/group.ts';
 
 /** Whole groups, by name. */
-const names = ['database-life', 'examples-firefox', 'native', 'rust'];
+const names = ['database-life', 'examples-firefox', 'kill', 'native', 'rust', 'seeds'];
 
 const files = new Set(
   globSync(
-    testFiles(`cli/tests/{exit,tool} examples/rust/rust examples/stack/*
-      ports/redis/tests/{client,own-database,reuse,sim,test-pool,test-runners}
-      release/dist/pack site/gallery-restore tools/ccache/ccache tools/lint/sources
-      sdk/tests/{build-commands,busy-nodes,collectors,concurrent-ports,control-flow,demo-setup,exec-commands}
-      sdk/tests/{fast-paths,port-needs,ports,processes,setup,stable-mirror,traps,untested-llvm,wide-joins}
-      tests/browser/e2e/{chromium,firefox}-details tests/browser/mistakes/* tests/compatibility/back
-      tests/languages/go/runtime tests/languages/interfaces/jco
+    testFiles(`cli/src/{command-line,disk/cp} cli/tests/{exit,tool} examples/rust/rust examples/stack/*
+      ports/redis/tests/{client,leases,own-database,reuse,sim,test-pool,test-runners}
+      release/{dist/pack,servers/licenses} tools/ccache/ccache tools/lint/sources
+      sdk/tests/{build-commands,busy-nodes,calls,collectors,concurrent-ports,control-flow,demo-setup}
+      sdk/tests/{exec-commands,fast-paths,narrow-long,network,own-headers,port-needs,ports,processes}
+      sdk/tests/{setup,stable-mirror,tail-calls,traps,untested-llvm,wide-joins}
+      shim/src/{disk/archive/archive,net/scale} site/{gallery-restore,src/simulator/history}
+      tests/browser/e2e/{chromium,firefox}-details tests/browser/mistakes/* tests/compatibility/{back,types}
+      tests/languages/go/runtime tests/languages/interfaces/{jco,refusals}
       tests/linux/conformance/{host-directory,restarts,unit-tests}
-      tests/network/outside/{http,tunnel} tests/nodejs/{disk-files,stack,timeouts}
+      tests/network/machines/connections tests/network/outside/{http,tunnel}
+      tests/nodejs/{disk-files,fake-timers,mistakes,mistakes-of-tools,stack,timeouts}
       tests/packages/npm/types tests/support/runner
-      tests/sim/{engines,ext4,faults,memory,memory-errors,scripted,unflushed,watchdog}`),
+      tests/sim/{disk,engines,ext4,faults,memory,memory-errors,recording,reports,scripted,unflushed,watchdog}`),
   ),
 );
 

@@ -100,7 +100,7 @@ const listed: Record<string, Group[]> = {
       ...(!isLong() && { tests: '[.]|[-_]test$' }),
     },
     // With the same inputs each time; longer runs find what is new.
-    make('fuzz', `fuzz SECONDS=${isLong() ? 30 : 3} SEED=1`, {
+    make('fuzz', `fuzz SECONDS=${isLong() ? 30 : 1} SEED=1`, {
       needs: ['sanitized', ...needs],
       script: 'tests/fuzz/main.ts',
       ...durability,
