@@ -20,6 +20,11 @@ export class Outbox {
   /** The answer to the latest ping, which overtakes the queue (RFC 6455, section 5.5.3). */
   #pong: Entry | undefined;
   #isWaiting = false;
+  /**
+   * Stays set if the browser aborts the script within a write, as Firefox does when a closed tab's process ends.
+   * Later listeners still run. How much has left is then unknown, so nothing more may follow.
+   */
+  #isWriting = false;
   #isEnded = false;
 
   constructor(host: Host, tcp: Connection) {
@@ -68,15 +73,17 @@ export class Outbox {
   }
 
   #pump(): void {
-    if (this.#isWaiting) return;
+    if (this.#isWaiting || this.#isWriting) return;
     try {
       for (;;) {
         const entry = (this.#current ??= this.#next());
         if (entry?.bytes === undefined) return;
         const room = this.#tcp.sendable();
         if (room === 0) break;
+        this.#isWriting = true;
         this.#tcp.send(entry.bytes.subarray(0, room));
         entry.bytes = entry.bytes.subarray(room);
+        this.#isWriting = false;
         if (entry.bytes.length > 0) continue;
         this.#current = undefined;
         entry.onsent?.();

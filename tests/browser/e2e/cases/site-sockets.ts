@@ -20,6 +20,12 @@ const ECHO = `new Promise((resolve) => {
   socket.send('hello');
 })`;
 
+async function openPopup(opener: Page): Promise<Page | null> {
+  const opened = new Promise<Page | null>((resolve) => opener.once('popup', resolve));
+  await opener.evaluate(`window.open(); 0`);
+  return opened;
+}
+
 interface Setup {
   /** The node's page, which shows the site in a frame. */
   readonly page: Page;
@@ -109,8 +115,11 @@ export function testSiteSockets(pages: () => Pages): void {
       assert.equal(await server.ended('leaving'), 'bye 1001');
       await tab.goBack();
       await tab.evaluate(script);
+      // Firefox may abort the listeners of a tab whose process ends. A popup shares the process, and keeps it.
+      const popup = pages().browser === 'firefox' ? await openPopup(tab) : undefined;
       await tab.close();
       assert.equal(await server.ended('leaving'), 'bye 1001');
+      await popup?.close();
     },
     longOnly,
   );
