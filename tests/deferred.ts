@@ -1,4 +1,4 @@
-/** The slower of the short tests, which continuous integration leaves to the core of a release to stay within its time. */
+/** The slower of the short tests, which continuous integration leaves to a release to stay within its time. */
 import { globSync } from 'node:fs';
 import { jobsOf, testFiles, type Group } from './support/group.ts';
 
@@ -24,11 +24,10 @@ const files = new Set(
   ),
 );
 
-/** Divides a short group into what stays in continuous integration and what does not. */
+/** Divides a short group into what stays in continuous integration and what does not. Both stay in its part. */
 export function withoutDeferred(group: Group): Group[] {
   if (group.long === true || group.releaseOnly === true) return [group];
-  const deferred = { long: true, part: group.part === 'core-sdk' ? group.part : 'core' } as const;
-  if (names.includes(group.name)) return [{ ...group, ...deferred }];
+  if (names.includes(group.name)) return [{ ...group, long: true }];
   if (group.kind !== 'node') return [group];
   const own = jobsOf(group).flatMap(({ file }) => file ?? []);
   const [staying, leaving] = [
@@ -38,6 +37,6 @@ export function withoutDeferred(group: Group): Group[] {
   if (leaving.length === 0) return [group];
   return [
     ...(staying.length > 0 ? [{ ...group, files: staying }] : []),
-    { ...group, ...deferred, files: leaving },
+    { ...group, long: true, files: leaving },
   ];
 }
