@@ -20,8 +20,11 @@ const table = {
   },
   durability: {
     gates: ['backtab'],
-    about:
-      'Many rounds of killed browsers, killed processes and power losses; Raft, NATS and the simulator',
+    about: 'Many rounds of killed browsers, killed processes and power losses; Raft and NATS',
+  },
+  simulator: {
+    gates: ['backtab'],
+    about: 'The simulator: many seeds on programs with planted bugs, and on their correct versions',
   },
   'core-sdk': {
     gates: ['backtab', 'sdk'],

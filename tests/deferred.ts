@@ -3,7 +3,7 @@ import { globSync } from 'node:fs';
 import { jobsOf, testFiles, type Group } from './support/group.ts';
 
 /** Whole groups, by name. */
-const names = ['database-life', 'examples-firefox', 'kill', 'native', 'rust', 'seeds'];
+const names = ['database-life', 'examples-firefox', 'native', 'rust', 'seeds'];
 
 const files = new Set(
   globSync(
@@ -20,7 +20,7 @@ const files = new Set(
       tests/network/machines/connections tests/network/outside/{http,tunnel}
       tests/nodejs/{disk-files,fake-timers,mistakes,mistakes-of-tools,stack,timeouts}
       tests/packages/npm/types tests/support/runner
-      tests/sim/{disk,engines,ext4,faults,memory,memory-errors,recording,reports,scripted,unflushed,watchdog}`),
+      tests/sim/{engines,ext4,faults,memory,memory-errors,recording,reports,scripted,unflushed,watchdog}`),
   ),
 );
 

@@ -11,6 +11,7 @@ const needs = ['typescript'] as const;
 const long = true;
 const ofCheckout = true;
 const durability = { part: 'durability' } as const;
+const simulator = { part: 'simulator' } as const;
 const compiler = { part: 'core-sdk' } as const;
 const packages = { part: 'core-packages' } as const;
 const browsers = { part: 'browsers' } as const;
@@ -26,6 +27,8 @@ const slowNats = node('nats', 'shim/src/net/carrier/nats/{cluster,isolation,rand
   long,
   needs,
 });
+/** At full length, these take half of their part's time, so they have to start first. */
+const manySeeds = node('sim', 'tests/sim/{disk,protocols}', { ...simulator, long, seconds: 2000 });
 
 const shim = node('shim', 'shim/{src,generate}/**/*', {
   except: slowNats.files,
@@ -158,12 +161,11 @@ const listed: Record<string, Group[]> = {
       ports: variants(1, ['redis', 'nginx']),
       seconds: 40,
     }),
+    manySeeds,
     ...withLong(
-      node('sim', 'tests/sim/*', { ...durability, seconds: 10 }),
-      'tests/sim/{compiled-workloads,failures,model,native,protocols,raftd,rust,stores}',
-      {
-        setup: ['rust', 'strace'],
-      },
+      node('sim', 'tests/sim/*', { ...simulator, except: manySeeds.files, seconds: 10 }),
+      'tests/sim/{compiled-workloads,failures,model,native,raftd,rust,stores}',
+      { setup: ['rust', 'strace'], seconds: 200 },
     ),
     ...withLong(
       node('assumptions', 'tests/assumptions/*', { needs }),
@@ -207,7 +209,7 @@ const listed: Record<string, Group[]> = {
       seconds: 500,
     }),
     node('sanitizers', 'tests/linux/sanitizers/*', { ...compiler, seconds: 10 }),
-    node('kill', 'tests/durability/leaks/*', durability),
+    node('kill', 'tests/durability/leaks/*', { ...durability, long, seconds: 1100 }),
     node('raftd-chromium', 'raft-wasm/jepsen', {
       ...durability,
       long,

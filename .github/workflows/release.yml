@@ -16,6 +16,7 @@ jobs:
         part:
           - core
           - durability
+          - simulator
           - core-sdk
           - core-packages
           - servers
