@@ -4,6 +4,8 @@ import { test } from 'node:test';
 import { MemoryLocks } from '../host/locks.ts';
 import { ManualHost, testHost } from '../host/testing/hosts.ts';
 import { timeSliceOf } from '../host/time-slice.ts';
+import { carrierOver } from './carrier/broadcastchannel.ts';
+import type { Carrier } from './carrier/carrier.ts';
 import { FaultyCarrier } from './carrier/faulty.ts';
 import { MemoryCarrier } from './carrier/memory.ts';
 import { Uplink } from './carrier/uplink.ts';
@@ -14,6 +16,27 @@ import { memoryNetwork } from './testing/placements.ts';
 import { at, bytesOf, connected, listening, netError } from './testing/sockets.ts';
 
 const network = 'kill';
+
+/** As in a browser, the clock is also read when a message arrives. */
+class BrowserHost extends ManualHost {
+  override readonly hasTaskPerMessage = true;
+}
+
+/** Repeats each call on a real BroadcastChannel, whose own deliveries would come in no fixed order. */
+function withBroadcast(base: Carrier): Carrier {
+  return {
+    open(name, receive) {
+      const channels = [
+        base.open(name, receive),
+        carrierOver(testHost).open(name, () => undefined),
+      ];
+      return {
+        post: (frame) => channels.forEach((each) => each.post(frame.slice(0))),
+        close: () => channels.forEach((each) => each.close()),
+      };
+    },
+  };
+}
 
 /**
  * Two nodes connect to each other, and one is killed in its `nth` reading of the clock.
@@ -27,7 +50,7 @@ async function leftAfterKill(nth: number, hasFaults: boolean): Promise<object | 
       await testHost.nextTask();
     } while (base.isBusy);
   };
-  const [host, locks, watches] = [new ManualHost(), allLocks.holder(), new Set()];
+  const [host, locks, watches] = [new BrowserHost(), allLocks.holder(), new Set()];
   const watch = locks.watch.bind(locks);
   locks.watch = (...args) => {
     const unwatch = watch(...args);
@@ -37,8 +60,9 @@ async function leftAfterKill(nth: number, hasFaults: boolean): Promise<object | 
       unwatch();
     };
   };
-  const faulty = hasFaults ? new FaultyCarrier(host, base, network) : undefined;
-  const victim = await Stack.create({ host, network, locks, carrier: faulty ?? base });
+  const carrier = withBroadcast(base);
+  const faulty = hasFaults ? new FaultyCarrier(host, carrier, network) : undefined;
+  const victim = await Stack.create({ host, network, locks, carrier: faulty ?? carrier });
   const peer = await Stack.create({
     ...{ host: new ManualHost(), network },
     ...{ locks: allLocks.holder(), carrier: base },
@@ -69,7 +93,12 @@ async function leftAfterKill(nth: number, hasFaults: boolean): Promise<object | 
   await settle();
   await host.advance(200, settle);
   const wasKilled = readings >= nth;
-  if (!wasKilled) assert.ok(victim.inspect().counters.handshakesRepeated > 0);
+  if (!wasKilled) {
+    assert.ok(victim.inspect().counters.handshakesRepeated > 0);
+    host.now = now;
+    await victim.close('kill');
+    faulty?.close();
+  }
   await peer.close('kill');
   return wasKilled ? { channels: base.channels, watches: watches.size } : undefined;
 }

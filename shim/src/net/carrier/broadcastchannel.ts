@@ -10,13 +10,15 @@ export function carrierOver(host: Host): Carrier {
       channel.onmessage = (event: MessageEvent<unknown>) => receive(event.data);
       // What cannot be deserialized was not posted by this layer, but is counted like any bad frame.
       channel.onmessageerror = () => receive(undefined);
+      let isOpen = true;
       return {
         post(frame) {
-          channel.postMessage(frame);
+          if (isOpen) channel.postMessage(frame);
           // The message is a copy.
           returnBuffer(host, frame);
         },
         close() {
+          isOpen = false;
           channel.onmessage = null;
           channel.onmessageerror = null;
           channel.close();

@@ -34,7 +34,10 @@ export interface Channel {
   readonly headroom?: number;
   /** Posts one frame. The buffer is the carrier's from then on: the caller neither reads nor writes it. */
   post(frame: ArrayBuffer): void;
-  /** Closes the channel: nothing is delivered any more; frames already posted still arrive. */
+  /**
+   * Closes the channel: nothing is delivered any more; frames already posted still arrive. Later frames
+   * are dropped, because a kill can close a channel in the middle of the work that posts them.
+   */
   close(): void;
 }
 
