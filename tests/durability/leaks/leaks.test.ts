@@ -1,7 +1,7 @@
 /** Nodes that are started and killed in turn in one worker leave nothing behind. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -14,6 +14,7 @@ import { processTree } from '../../../site/process-tree.ts';
 import { startFreshBrowser } from '../../support/browser.ts';
 import { PageServer } from '../../support/page-server.ts';
 import { longOnly, numberSetting } from '../../support/settings.ts';
+import { until } from '../../support/until.ts';
 import type { Batch, Report } from './series.ts';
 
 /** Two for each kind of moment at which a series ends a node. */
@@ -90,8 +91,10 @@ async function inBrowser(t: TestContext, name: BrowserName): Promise<Subject> {
       return JSON.parse(await posted) as Report;
     },
     async measure() {
+      const browserPid = fresh.browser.process()?.pid ?? assert.fail();
+      if (name === 'firefox') await collectInFirefox(browserPid);
       let resident = 0;
-      for (const pid of processTree(fresh.browser.process()?.pid ?? assert.fail())) {
+      for (const pid of processTree(browserPid)) {
         // Only anonymous memory: the processes share their code.
         const [, kib = 0] = /RssAnon:\s+(\d+)/.exec(statusOf(pid)) ?? [];
         resident += Number(kib) * 1024;
@@ -105,6 +108,16 @@ async function inBrowser(t: TestContext, name: BrowserName): Promise<Subject> {
       };
     },
   };
+}
+
+/** Firefox's processes keep more garbage than the resident limit allows, unless they are told to free it. */
+async function collectInFirefox(pid: number): Promise<void> {
+  const reports = (): string[] =>
+    globSync(join(tmpdir(), `unified-memory-report-*-${pid}.json.gz`));
+  // SIGRTMIN+1 makes all of them minimize their memory, and then write one report.
+  process.kill(pid, 35);
+  await until("Firefox's memory report", () => reports().length > 0);
+  for (const report of reports()) rmSync(report);
 }
 
 function statusOf(pid: number): string {
@@ -149,7 +162,8 @@ for (const engine of ['node', ...browserNames] as const) {
     for (const key of ['heap', 'resident', 'descriptors'] as const) {
       const least = (some: typeof samples): number => Math.min(...some.map((one) => one[key] ?? 0));
       const growth = least(samples.slice(-3)) - least(samples.slice(2, 5));
-      assert(growth <= mostGrowth[key], `${key} has grown by ${growth}`);
+      const sizes = samples.map((one) => one[key]).join(', ');
+      assert(growth <= mostGrowth[key], `${key} has grown by ${growth}: ${sizes}`);
     }
   });
 }
