@@ -33,9 +33,12 @@ function madeBy(commit: string, script: string, ...inputs: string[]) {
     const cwd = mkdtempSync(join(tmpdir(), 'backtab-previous-'));
     try {
       execFileSync('tar', ['-x'], { cwd, input: archive.stdout });
+      const env: NodeJS.ProcessEnv = { ...process.env, OUT, CHECKOUT: root };
       // It needs a toolchain of its own, and its make would build nothing for an installed package.
-      const cleared = { BACKTAB_TOOLCHAIN: '', BACKTAB_INSTALLED: '', MAKEFLAGS: '' };
-      const env = { ...process.env, OUT, CHECKOUT: root, ...cleared };
+      // Empty values would not do, since some of its scripts would take an empty path as the toolchain.
+      delete env['BACKTAB_TOOLCHAIN'];
+      delete env['BACKTAB_INSTALLED'];
+      delete env['MAKEFLAGS'];
       execFileSync('bash', ['-ec', script], { cwd, env, stdio: 'inherit' });
     } finally {
       rmSync(cwd, { recursive: true });
