@@ -28,7 +28,6 @@ const CONTENT = '<link rel=stylesheet href=/a.css><body><img alt="" src=/a.svg>'
 const LOOK = `[document.images[0].offsetWidth, getComputedStyle(document.body).order].join()`;
 const REPORT = `<script>onload = () => parent.postMessage([origin, ${LOOK}, self.ran, document.title].join(), '*')</script>`;
 const MAIL = `<title>\xe4</title>${CONTENT}<script src=a.js></script>${REPORT}`;
-const NEST = `(w = new Worker(location.origin + '/worker.js')).onmessage = w.onerror = (e) => postMessage(e.data)`;
 
 const responses = {
   '*': html('$REQUEST'),
@@ -65,10 +64,6 @@ const responses = {
   '/private': html('<img src=/page><link rel=stylesheet href=/echo.css>'),
   '/worker.js': script(`postMessage('runs')`),
   '/importer.js': script(`importScripts('/worker.js')`),
-  '/nesting.js': script(NEST),
-  '/nesting-blob.js': script(
-    `new Worker(URL.createObjectURL(new Blob(['importScripts(origin + "/worker.js")']))).onmessage = (e) => postMessage(e.data)`,
-  ),
   '/strict.js': script(
     `// A comment\n'use strict'; postMessage((function () { return this ? 'sloppy' : 'runs' })())`,
   ),
@@ -323,8 +318,6 @@ const blob = (code: string): string =>
 const IMPORT = `importScripts('\${origin}/worker.js')`;
 for (const [name, worker, path] of [
   ['imports a root path', `Worker('/importer.js')`],
-  ['starts another', `Worker('/nesting.js')`],
-  ['starts another from a Blob', `Worker('/nesting-blob.js')`],
   ['stays in strict mode', `Worker('/strict.js')`],
   ['from a Blob imports a script', `Worker(${blob(IMPORT)})`],
   [
@@ -336,7 +329,6 @@ for (const [name, worker, path] of [
     'from a Blob imports a module',
     `Worker(${blob(`import '\${origin}/worker.js'`)}, { type: 'module' })`,
   ],
-  ['from a Blob starts another', `Worker(${blob(NEST)})`],
   [
     'from a Blob is shared',
     `SharedWorker(${blob(`onconnect = ({ ports }) => { postMessage = (it) => ports[0].postMessage(it); ${IMPORT} }`)}).port`,

@@ -17,7 +17,8 @@ import { canned, inFrame, serveCanned, showFrame } from '../e2e/support/canned-s
 import { PACKAGE, run, start } from '../../support/spawned.ts';
 import { PageServer } from '../../support/page-server.ts';
 import { numberSetting } from '../../support/settings.ts';
-import { WebKit, type Tab } from './webkit.ts';
+import type { Tab } from '../../support/socket-tab.ts';
+import { WebKit } from './webkit.ts';
 
 const server = await PageServer.start();
 const browser = await WebKit.start(server.origin);

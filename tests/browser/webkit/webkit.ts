@@ -9,24 +9,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, request as forward, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Page } from 'puppeteer-core';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { listen } from '../../../cli/src/common/http/listen.ts';
 import { killTree } from '../../../site/process-tree.ts';
+import { agent, Tab } from '../../support/socket-tab.ts';
 
 const system = join(import.meta.dirname, '../../../.toolchain/webkit');
 
-const agentPage = `<!doctype html><title>test page</title><body><script>
-const socket = new WebSocket(location.href.replace('http', 'ws'));
-socket.onmessage = async ({ data }) => {
-  const { id, code } = JSON.parse(data);
-  try {
-    socket.send(JSON.stringify({ id, value: await (0, eval)(code) }));
-  } catch (error) {
-    socket.send(JSON.stringify({ id, error: error + '\\n' + error?.stack }));
-  }
-};
-</script>`;
+const agentPage = `<!doctype html><title>test page</title><body><script>${agent(`location.href.replace('http', 'ws')`)}</script>`;
 
 /** Runs in new namespaces. Its arguments are the root directory, the profile and the first URL. */
 const enter = `
@@ -36,55 +26,6 @@ mount -t tmpfs tmpfs "$0/tmp"
 mount --bind "$1" "$0/profile"
 exec unshare --root="$0" "$(cd "$0" && echo usr/lib/*/wpe-webkit-2.0/MiniBrowser | sed 's|^|/|')" \\
   --headless --profile-dir=/profile --config-file=/profile/settings.ini "$2"`;
-
-interface Answer {
-  id: number;
-  value?: unknown;
-  error?: string;
-}
-
-/** A tab, with as much of Puppeteer's interface as the tests need. */
-export class Tab {
-  readonly #socket: WebSocket;
-  readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
-  readonly #closed: Promise<unknown>;
-  #lastId = 0;
-
-  constructor(socket: WebSocket) {
-    this.#socket = socket;
-    socket.on('error', () => undefined);
-    socket.on('message', (data: Buffer) => {
-      // cast: the agent page sends nothing else.
-      const { id, value, error } = JSON.parse(data.toString()) as Answer;
-      if (error === undefined) this.#waiting.get(id)?.resolve(value);
-      else this.#waiting.get(id)?.reject(new Error(error));
-      this.#waiting.delete(id);
-    });
-    this.#closed = new Promise((resolve) => socket.on('close', resolve)).then(() => {
-      for (const { reject } of this.#waiting.values()) reject(new Error('the tab has closed'));
-    });
-  }
-
-  /** Calls a function in the page, or evaluates a script. Arguments and results travel as JSON. */
-  // cast: Puppeteer's type also allows handles, which nothing here creates.
-  readonly evaluate = ((script: string | (() => unknown), ...args: unknown[]): Promise<unknown> => {
-    if (this.#socket.readyState !== this.#socket.OPEN)
-      return Promise.reject(new Error('the tab has closed'));
-    const list = args.map((argument) =>
-      argument === undefined ? 'undefined' : JSON.stringify(argument),
-    );
-    const code = typeof script === 'string' ? script : `(${script.toString()})(${list.join()})`;
-    const answer = Promise.withResolvers<unknown>();
-    this.#waiting.set(++this.#lastId, answer);
-    this.#socket.send(JSON.stringify({ id: this.#lastId, code }));
-    return answer.promise;
-  }) as Page['evaluate'];
-
-  async close(): Promise<void> {
-    await this.evaluate('void setTimeout(close)');
-    await this.#closed;
-  }
-}
 
 /** A browser on a profile that survives kills. Its origin serves what another server has. */
 export class WebKit {
