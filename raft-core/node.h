@@ -175,6 +175,8 @@ class Node {
   Index durable_index() const { return raft_.log().unstable().offset().Previous(); }
   Index committed_index() const { return raft_.log().committed(); }
   Index applied_index() const { return raft_.log().applied(); }
+  // Whether the log of this leader may hold a change of the membership that is not applied.
+  bool HasPendingMembershipChange() const { return raft_.HasPendingMembershipChange(); }
   // What this leader has taken and not applied; see Config::max_uncommitted_bytes.
   uint64_t uncommitted_bytes() const { return raft_.uncommitted_bytes(); }
   // A copy of all that, to show or keep.

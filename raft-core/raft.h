@@ -68,6 +68,7 @@ class Raft {
   const Membership& membership() const { return membership_; }
   const ProgressMap& progress() const { return progress_; }
   const RaftLog& log() const { return log_; }
+  bool HasPendingMembershipChange() const { return pending_change_ > log_.applied(); }
   uint64_t uncommitted_bytes() const { return uncommitted_bytes_; }
   int election_elapsed() const { return election_elapsed_; }
   int randomized_election_ticks() const { return randomized_election_ticks_; }

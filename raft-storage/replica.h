@@ -58,6 +58,9 @@ class Application {
   // Replaces the state by that of a snapshot. An empty one stands for the state of a new group.
   // Errors: those of the reader.
   virtual Status Restore(SnapshotReader* reader) = 0;
+  // About how large the state is; asked once per tick. If it says so, the space of deleted data
+  // returns soon, and not only when the log has grown by as much.
+  virtual uint64_t StateBytes() const { return 0; }
 };
 
 struct ReplicaOptions {
@@ -120,6 +123,13 @@ class Replica {
   const LogPosition& applied() const { return applied_; }
   // The last entry in the latest snapshot.
   Index snapshot_index() const { return storage_->snapshot().index; }
+  // Whether a snapshot is being made in parts.
+  bool is_saving() const { return saver_ != nullptr; }
+  // Opens the latest snapshot, which stays readable when a newer one replaces it. Errors: as
+  // DurableStorage::OpenSnapshot.
+  Status OpenSnapshot(std::unique_ptr<SnapshotReader>* reader) const {
+    return storage_->OpenSnapshot(reader);
+  }
   // For leadership, reports of the network and status. The replica handles the node's Ready.
   Node* node() { return node_.get(); }
 

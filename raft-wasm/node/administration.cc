@@ -115,7 +115,8 @@ void TakeSnapshot(const Call& call) {
   const raft::Index wanted = member->replica()->applied().index;
   member->Want(call.request,
                {[member, wanted] { return member->replica()->snapshot_index() >= wanted; },
-                [member] { member->replica()->RequestSnapshot(); }});
+                [member] { member->replica()->RequestSnapshot(); },
+                [member] { return member->replica()->is_saving(); }});
 }
 
 struct Command {

@@ -29,6 +29,8 @@ constexpr size_t kMaxProposedBytes = 32 << 20;
 constexpr uint64_t kMaxUncommittedBytes = 256 << 20;
 // Between two requests for the same thing.
 constexpr uint64_t kAskAgainTicks = 10;
+// Begins the first word of a node's description. Further words are for later versions.
+constexpr std::string_view kMaxMemory = "max-memory=";
 
 raft::ReplicaOptions ReplicaOptionsFrom(const Options& options) {
   raft::ReplicaOptions replica;
@@ -58,7 +60,8 @@ Member::Member(const Options& options, raft::Env* env, Descriptor listener, uint
       transport_({.cluster = options.cluster,
                   .self = options.id,
                   .incarnation = incarnation,
-                  .secret = options.peer_secret},
+                  .secret = options.peer_secret,
+                  .description = Cat(kMaxMemory, options.max_memory)},
                  std::move(listener), this, random, logger),
       thrift_(&transport_),
       patience_ticks_(std::max<uint64_t>(options.request_timeout_ms / options.tick_ms, 1)),
@@ -162,6 +165,11 @@ Status Member::Change(RequestId request, const raft::MembershipChange& change) {
   return Status::Ok();
 }
 
+void Member::WriteAsLeader(std::string_view data) {
+  if (!IsLeader() || replica_->node()->HasPendingMembershipChange()) return;
+  static_cast<void>(replica_->node()->Propose(raft::Bytes(data)));
+}
+
 void Member::Tick(uint64_t ticks) {
   // More than an election timeout tells Raft nothing new. It has to know before it hears anything
   // else, or a leader that was stopped could take itself for one. Requests have not waited for
@@ -172,6 +180,7 @@ void Member::Tick(uint64_t ticks) {
   forwarding_.Tick();
   transport_.Tick();
   thrift_.Tick(*replica_->node());
+  backups_.Tick();
   Expire();
 }
 
@@ -187,6 +196,9 @@ void Member::Expire() {
   }
   for (auto wish = wishes_.begin(); wish != wishes_.end();) {
     const auto each = wish++;
+    if (each->wish.is_under_way && each->wish.is_under_way()) {
+      each->deadline_ticks = now_ticks_ + patience_ticks_;
+    }
     if (each->deadline_ticks > now_ticks_) continue;
     const RequestId id = each->id;
     wishes_.erase(each);
@@ -556,6 +568,16 @@ void Member::UpdatePeers() {
     }
     transport_.SetAddresses(id, std::move(endpoints));
   }
+}
+
+std::optional<uint64_t> Member::MaxMemoryOf(NodeId node) const {
+  if (node == options_.id) return options_.max_memory;
+  const std::string_view description = transport_.Description(node);
+  const std::string_view word = description.substr(0, description.find(' '));
+  uint64_t bytes = 0;
+  const bool tells = word.starts_with(kMaxMemory) &&
+                     ParseNumber(word.substr(kMaxMemory.size()), ~uint64_t{0}, &bytes);
+  return tells ? std::optional(bytes) : std::nullopt;
 }
 
 bool Member::IsAlone() const {

@@ -26,6 +26,7 @@
 #include "raft-storage/replica.h"
 #include "raft-wasm/net/socket.h"
 #include "raft-wasm/node/addresses.h"
+#include "raft-wasm/node/backups.h"
 #include "raft-wasm/node/events.h"
 #include "raft-wasm/node/facts.h"
 #include "raft-wasm/node/gathering.h"
@@ -67,12 +68,15 @@ class MemberClient {
     return nullptr;
   }
   virtual raft::Status Restore(raft::SnapshotReader* reader, std::string* addresses) = 0;
+  virtual uint64_t StateBytes() const { return 0; }
 };
 
 // Something that is asked for until it is so.
 struct Wish {
   std::function<bool()> is_fulfilled;
   std::function<void()> ask;
+  // While this says yes, the wish does not run out of time. May be empty.
+  std::function<bool()> is_under_way = {};
 };
 
 class Member : private raft::Application, private TransportClient, private SyncWatcher {
@@ -93,6 +97,9 @@ class Member : private raft::Application, private TransportClient, private SyncW
   // Proposes the change until the membership is as it says; who votes need not be added. Errors:
   // kInvalidMembershipChange if it makes no sense; the request gets no other answer then.
   raft::Status Change(RequestId request, const raft::MembershipChange& change);
+  // Puts data into the log at once, if this node leads and no change of the membership is under
+  // way: so membership() is the one in force when the entry is applied. It may be lost.
+  void WriteAsLeader(std::string_view data);
 
   void Watch(PollSet* polled) { transport_.Watch(polled); }
   void Handle(const PollSet& polled) { transport_.Handle(polled); }
@@ -113,9 +120,12 @@ class Member : private raft::Application, private TransportClient, private SyncW
   raft::NodeId leader() const { return replica_->node()->leader(); }
   bool IsLeader() const { return leader() == id(); }
   raft::Replica* replica() { return replica_.get(); }
+  Backups* backups() { return &backups_; }
   const Addresses& addresses() const { return addresses_; }
   const Transport& transport() const { return transport_; }
   const raft::Membership& membership() const { return replica_->node()->membership(); }
+  // The max-memory of this node, or of a connected one. Older releases do not tell theirs.
+  std::optional<uint64_t> MaxMemoryOf(raft::NodeId node) const;
   // Whether there is nobody to leave the cluster to.
   bool IsAlone() const;
   // All but what only the port for clients knows.
@@ -165,6 +175,7 @@ class Member : private raft::Application, private TransportClient, private SyncW
   raft::Status Save(raft::SnapshotWriter* writer) override;
   std::unique_ptr<raft::StateSaver> BeginSave(raft::SnapshotWriter* writer) override;
   raft::Status Restore(raft::SnapshotReader* reader) override;
+  uint64_t StateBytes() const override { return client_->StateBytes(); }
   // TransportClient
   void TakeMessage(const raft::Message& message) override;
   void TakeIncomplete(const raft::Message& header) override;
@@ -209,6 +220,7 @@ class Member : private raft::Application, private TransportClient, private SyncW
   Addresses addresses_;
   bool addresses_changed_ = true;
   std::unique_ptr<raft::Replica> replica_;
+  Backups backups_;
   // The last request of each learner that wants a vote.
   std::map<raft::NodeId, JoinRequest> joining_;
   uint64_t now_ticks_ = 0;

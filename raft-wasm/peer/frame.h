@@ -25,7 +25,7 @@ enum class FrameType : uint8_t {
   kRefusal,
   // A message between Raft nodes.
   kMessage,
-  // Shows that the sender is there.
+  // Shows that the sender is there. A payload describes the sender: see Transport::Description.
   kPing,
   // Asks to become a member. The payload is a MemberRecord (node/members.h).
   kJoin,

@@ -81,6 +81,7 @@ struct Transport::Connection {
   // Who is there, once it has said so.
   NodeId peer;
   uint64_t incarnation = 0;
+  std::string description;
   // The two halves of the handshake. Theirs is only a claim until the connection is established.
   Introduction ours;
   Introduction theirs;
@@ -144,6 +145,11 @@ Transport::Connection* Transport::Find(NodeId peer) const {
 }
 
 bool Transport::IsConnected(NodeId peer) const { return Find(peer) != nullptr; }
+
+std::string_view Transport::Description(NodeId peer) const {
+  const Connection* const connection = Find(peer);
+  return connection == nullptr ? std::string_view() : connection->description;
+}
 
 void Transport::Send(const raft::Message& message) {
   Connection* const connection = Find(message.to);
@@ -320,6 +326,8 @@ void Transport::TakeFrame(Connection* connection, FrameType type, std::string_vi
       client_->TakeJoin(connection->peer, payload);
       return;
     case FrameType::kPing:
+      if (!payload.empty()) connection->description = payload;
+      return;
     case FrameType::kRefusal:
       return;
   }
@@ -410,6 +418,10 @@ void Transport::Establish(Connection* connection) {
   connection->peer = hello.sender;
   connection->incarnation = hello.incarnation;
   connection->input.set_max_payload(kMaxPayload);
+  // Older releases ignore the payload of a ping, but would refuse a longer greeting.
+  if (!options_.description.empty()) {
+    AppendFrame(FrameType::kPing, options_.description, connection->output.buffer());
+  }
   const size_t mismatches = std::erase_if(
       mismatches_, [&hello](const auto& mismatch) { return mismatch.first == hello.sender; });
   if (reported_.erase(hello.sender) + mismatches > 0) {

@@ -43,6 +43,8 @@ struct TransportOptions {
   size_t max_queued_bytes = 64 << 20;
   // The secret that all peers share. Empty: none.
   std::string secret = {};
+  // What each peer is told about this node; see Transport::Description.
+  std::string description = {};
 };
 
 // Takes what arrives. The calls come from within Handle.
@@ -80,6 +82,8 @@ class Transport {
   void Tick();
 
   bool IsConnected(raft::NodeId peer) const;
+  // What the peer has told about itself on its present connection. Older releases tell nothing.
+  std::string_view Description(raft::NodeId peer) const;
   // Peers that may not have got messages, since this was asked last. Raft wants to know them.
   std::set<raft::NodeId> TakeUnreachable() { return std::exchange(unreachable_, {}); }
 
