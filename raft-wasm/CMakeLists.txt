@@ -82,3 +82,5 @@ if(TARGET GTest::gtest)
     gtest_discover_tests(raftd-test DISCOVERY_TIMEOUT 120)
   endif()
 endif()
+
+add_subdirectory(backup)
