@@ -1,7 +1,8 @@
 # The Redis protocol, its commands, and the replicated state machine behind them.
 add_library(raft-redis STATIC
   command.cc connection.cc connection_commands.cc database.cc database_saver.cc hash_commands.cc
-  key_commands.cc keyspace.cc list_commands.cc memory.cc numbers.cc pattern.cc reply.cc request.cc
+  key_commands.cc keyspace.cc list_commands.cc memory.cc memory_limits.cc
+  numbers.cc pattern.cc reply.cc request.cc
   resp.cc scan.cc snapshot.cc string_commands.cc)
 target_compile_options(raft-redis PRIVATE -fno-exceptions -fno-rtti)
 target_link_libraries(raft-redis PUBLIC raft-storage)

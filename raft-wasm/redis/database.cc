@@ -9,6 +9,7 @@
 #include "raft-storage/snapshot_file.h"
 #include "raft-wasm/redis/command.h"
 #include "raft-wasm/redis/database_saver.h"
+#include "raft-wasm/redis/memory.h"
 
 namespace redis {
 namespace {
@@ -16,7 +17,9 @@ namespace {
 using raft::Status;
 using raft::StatusCode;
 
-constexpr uint64_t kSnapshotVersion = 1;
+// Earlier releases can read a snapshot that has no memory limits.
+constexpr uint64_t kVersionWithoutLimits = 1;
+constexpr uint64_t kVersionWithLimits = 2;
 // An entry frees more keys than it can add, so that memory does not grow with what has expired.
 constexpr size_t kMinFreed = 1000;
 // Reads that wait while the client takes the replies to those before them take no memory.
@@ -47,6 +50,12 @@ class HashSink : public StateSink {
 
 Status Database::Apply(raft::Index index, std::string_view data, Applied* applied) {
   *applied = {};
+  if (IsMemoryLimits(data)) {
+    std::optional<MemoryLimits> limits = DecodeMemoryLimits(data);
+    if (!limits.has_value()) return Status(StatusCode::kMalformed);
+    SetLimits(std::move(*limits));
+    return Status::Ok();
+  }
   if (const Status status = request_.Decode(data); !status.ok()) return status;
   const RequestHeader& header = request_.header();
   time_ms_ = std::max(time_ms_, header.time_ms);
@@ -72,6 +81,35 @@ Status Database::Apply(raft::Index index, std::string_view data, Applied* applie
   }
   return Status::Ok();
 }
+
+void Database::SetLimits(MemoryLimits limits) {
+  memory_limits_ = std::move(limits);
+  memory_limit_ = SmallestLimit(memory_limits_);
+}
+
+void Database::KeepLimitsOf(std::span<const uint64_t> members) {
+  MemoryLimits kept;
+  for (const uint64_t id : members) {
+    const auto found = memory_limits_.find(id);
+    if (found == memory_limits_.end()) return SetLimits({});
+    kept.insert(*found);
+  }
+  SetLimits(std::move(kept));
+}
+
+uint64_t Database::used_bytes() const { return UsedMemory(); }
+
+uint64_t Database::MostGrowth(std::string_view entry_data, bool* depends_on_state) {
+  *depends_on_state = false;
+  if (!request_.Decode(entry_data).ok()) return 0;
+  while (request_.size() > 0) {
+    const Command* const command = FindCommand(request_.Take()[0]);
+    if (command != nullptr && MayGrow(*command)) return entry_data.size();
+  }
+  return 0;
+}
+
+bool Database::Tidy() { return false; }
 
 Result Database::Read(uint64_t time_ms, std::string_view data) {
   Result result;
@@ -174,6 +212,7 @@ void Database::Execute(uint64_t index, uint64_t now_ms, std::string* reply,
   call.watched = watched;
   // A session stores its replies, so they must be the same on all nodes.
   call.max_memory = header.session == 0 ? max_memory_ : 0;
+  const size_t max_reply_bytes = header.session == 0 ? max_reply_bytes_ : kMaxReplySize;
   const bool may_stop = index == 0 && !header.transaction;
   for (size_t i = 0; request_.size() > 0; ++i) {
     if (may_stop && reply->size() >= kEnoughReplyBytes) break;
@@ -190,17 +229,18 @@ void Database::Execute(uint64_t index, uint64_t now_ms, std::string* reply,
     if (reply == nullptr && command->kind != CommandKind::kWrite) continue;
     call.random = index != 0 ? Mix(index, i) : Mix(now_ms, ++reads_);
     const size_t size_before = reply == nullptr ? 0 : reply->size();
-    writer.set_limit(LeavesStrings(*command) ? kMaxReplySize : std::string::npos);
+    writer.set_limit(LeavesStrings(*command) ? max_reply_bytes : std::string::npos);
     command->execute(call);
     if (!writer.is_cut()) continue;
     reply->resize(size_before);
     writer.Error("ERR the reply is left out, as replies have at most " +
-                 std::to_string(kMaxReplySize) + " bytes together: ask for less at a time");
+                 std::to_string(max_reply_bytes) + " bytes together: ask for less at a time");
   }
 }
 
 void Database::WriteHead(StateSink* sink) const {
-  sink->Number(kSnapshotVersion);
+  sink->Number(memory_limits_.empty() ? kVersionWithoutLimits : kVersionWithLimits);
+  if (!memory_limits_.empty()) sink->String(EncodeMemoryLimits(memory_limits_));
   sink->Number(time_ms_);
   sink->String(node_data_);
   sink->Number(sessions_.items().size());
@@ -254,18 +294,23 @@ Status Database::Restore(raft::SnapshotReader* reader) {
   Clear();
   StateSource source(reader);
   if (source.AtEnd()) return Status::Ok();
-  if (source.Number() > kSnapshotVersion) {
+  const uint64_t version = source.Number();
+  if (version > kVersionWithLimits) {
     source.Fail(Status(StatusCode::kInvalidConfig,
                        "the snapshot was written by a newer version of raftd; upgrade this node"));
   }
-  ReadState(&source);
+  ReadState(version, &source);
   if (source.status().ok() && !source.AtEnd()) source.Fail(Status(StatusCode::kCorruption));
   if (!source.status().ok()) Clear();
   return source.status();
 }
 
-void Database::ReadState(StateSource* source) {
+void Database::ReadState(uint64_t format, StateSource* source) {
   const auto damaged = [source] { source->Fail(Status(StatusCode::kCorruption)); };
+  if (format == kVersionWithLimits) {
+    SetLimits(DecodeMemoryLimits(source->String()).value_or(MemoryLimits()));
+    if (memory_limits_.empty()) return damaged();
+  }
   time_ms_ = source->Number();
   if (time_ms_ > kMaxTimeMs) return damaged();
   node_data_ = source->String();
@@ -310,6 +355,7 @@ void Database::Clear() {
   sessions_.Clear();
   origins_.Clear();
   node_data_.clear();
+  SetLimits({});
 }
 
 }  // namespace redis

@@ -6,9 +6,11 @@
 #ifndef RAFT_WASM_REDIS_DATABASE_H_
 #define RAFT_WASM_REDIS_DATABASE_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,7 +20,9 @@
 #include "raft-core/types.h"
 #include "raft-storage/snapshot_file.h"
 #include "raft-storage/state_saver.h"
+#include "raft-wasm/redis/call.h"
 #include "raft-wasm/redis/keyspace.h"
+#include "raft-wasm/redis/memory_limits.h"
 #include "raft-wasm/redis/request.h"
 #include "raft-wasm/redis/sessions.h"
 #include "raft-wasm/redis/snapshot.h"
@@ -70,6 +74,25 @@ class Database {
   // The limit that CONFIG GET reports. It is not a part of the state.
   void set_max_memory(uint64_t bytes) { max_memory_ = bytes; }
 
+  // Bounds the reply to one read or entry, unless a session stores it. A command that takes nothing
+  // away gets an error in place of a longer reply. It is not a part of the state.
+  void set_max_reply_bytes(size_t bytes) { max_reply_bytes_ = std::min(bytes, kMaxReplySize); }
+
+  // The table that an entry from EncodeMemoryLimits has set. Apply gives no ticket for that entry.
+  const MemoryLimits& memory_limits() const { return memory_limits_; }
+  // The limit in force for used_bytes(); 0: none.
+  uint64_t memory_limit() const { return memory_limit_; }
+  // To be called at each membership change, with all members. Drops the limits of other nodes. If a
+  // member is not in the table, it clears the table: that node may be unable to read one.
+  void KeepLimitsOf(std::span<const uint64_t> members);
+  // The size of the state, by a formula that gives the same on all nodes.
+  uint64_t used_bytes() const;
+  // An upper bound of what the entry would add to used_bytes() if it were applied now; 0 if it
+  // cannot add anything. *depends_on_state: whether entries before it could raise that bound.
+  uint64_t MostGrowth(std::string_view entry_data, bool* depends_on_state);
+  // Frees a little of what has been deleted. True if more is left.
+  bool Tidy();
+
   // Writes the state, piece by piece.
   void Write(StateSink* sink) const;
   // What writes the state as it is now to a snapshot, in parts, whatever is applied meanwhile. It
@@ -102,11 +125,15 @@ class Database {
   void ForgetLongReplies();
   // Writes all but the keys.
   void WriteHead(StateSink* sink) const;
-  void ReadState(StateSource* source);
+  void ReadState(uint64_t format, StateSource* source);
+  void SetLimits(MemoryLimits limits);
   void Clear();
 
   const uint64_t origin_;
   uint64_t max_memory_ = 0;
+  size_t max_reply_bytes_ = kMaxReplySize;
+  MemoryLimits memory_limits_;
+  uint64_t memory_limit_ = 0;
   uint64_t time_ms_ = 0;
   Keyspace keys_;
   Sessions sessions_{kMaxSessions, kSessionTimeoutMs};

@@ -309,7 +309,7 @@ TEST(Database, RefusesWhatItCannotRead) {
   EXPECT_EQ(node.database.Apply(raft::Index(1), late, &applied).code(),
             raft::StatusCode::kMalformed);
   std::string newer = entry;
-  newer[0] = 2;
+  newer[0] = 3;
   EXPECT_EQ(node.database.Apply(raft::Index(1), newer, &applied).code(),
             raft::StatusCode::kInvalidConfig);
 }
@@ -329,7 +329,7 @@ TEST(Database, RestoresAWholeKnownStateOrNothing) {
   EXPECT_EQ(StateOf(node.database), state);
   EXPECT_EQ(restore(state + "x"), raft::StatusCode::kCorruption);
   EXPECT_EQ(node.database.size(), 0u);
-  EXPECT_EQ(restore("\2" + state.substr(1)), raft::StatusCode::kInvalidConfig);
+  EXPECT_EQ(restore("\3" + state.substr(1)), raft::StatusCode::kInvalidConfig);
 }
 
 TEST(Database, ReportsAPartOfASnapshotThatFoundNoSpace) {
