@@ -63,6 +63,7 @@ class Server : private MemberClient {
     return database_.BeginSave(writer);
   }
   raft::Status Restore(raft::SnapshotReader* reader, std::string* addresses) override;
+  uint64_t StateBytes() const override { return database_.used_bytes(); }
 
   // Puts an entry without commands into the log if keys have expired. Their memory is freed when
   // entries are applied, and there are none while clients are refused.
