@@ -11,6 +11,8 @@
 #include "raft-core/seeded_random.h"
 #include "raft-core/text.h"
 #include "raft-storage/posix_env.h"
+#include "raft-wasm/backup/restore.h"
+#include "raft-wasm/backup/save.h"
 #include "raft-wasm/node/options.h"
 #include "raft-wasm/node/server.h"
 
@@ -45,6 +47,16 @@ int Fail(const std::string& message, int status) {
   return status;
 }
 
+int SaveBackup(const raftd::Options& options) {
+  // An interrupted backup removes its temporary file.
+  for (const int signal : {SIGHUP, SIGINT, SIGTERM}) std::signal(signal, RequestStop);
+  std::string summary;
+  const raft::Status status = raftd::backup::Save(options, &stop_requested, &summary);
+  if (!status.ok()) return Fail("the backup failed: " + status.message(), kFailed);
+  std::printf("raftd: %s\n", summary.c_str());
+  return 0;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -57,7 +69,12 @@ int main(int argc, char** argv) {
     std::fputs((options.help ? raftd::HelpText() : raftd::ConfigText(options)).c_str(), stdout);
     return 0;
   }
+  if (!options.backup_file.empty()) return SaveBackup(options);
   raft::SeededRandom random(std::random_device{}());
+  // What a restore may have lost is shown at every log level.
+  StandardError notices(raft::LogLevel::kInfo);
+  status = raftd::backup::PrepareNode(raft::PosixEnv(), &random, &notices, &options);
+  if (!status.ok()) return Fail(status.message(), kFailed);
   std::unique_ptr<raftd::Server> server;
   status = raftd::Server::Start(options, raft::PosixEnv(), &random, &logger, &server);
   if (!status.ok()) return Fail(status.message(), kFailed);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -119,6 +120,31 @@ void TakeSnapshot(const Call& call) {
                 [member] { return member->replica()->is_saving(); }});
 }
 
+// The steps of `raftd backup`.
+void Backup(const Call& call) {
+  const Arguments& arguments = call.arguments;
+  const auto is_step = [&](std::string_view name) {
+    return redis::EqualIgnoringCase(arguments[1], name);
+  };
+  // Unlike a client's read, it is not redirected: the leader's address may be out of reach.
+  if (arguments.size() == 2 && is_step("BARRIER")) return call.member->Read(call.request);
+  uint64_t number = 0;
+  const bool has_number = arguments.size() == 3 && ParseNumber(arguments[2], INT64_MAX, &number);
+  Backups* const backups = call.member->backups();
+  raft::Status status;
+  if (has_number && is_step("OPEN")) {
+    status = backups->Open(call.request, number, *call.member->replica());
+    if (status.ok()) call.reply->Integer(static_cast<int64_t>(call.request));
+  } else if (has_number && is_step("READ")) {
+    std::optional<std::string> part;
+    status = backups->Read(number, call.member->replica(), &part);
+    if (status.ok()) part.has_value() ? call.reply->BulkString(*part) : call.reply->Null();
+  } else {
+    call.reply->Error("ERR unknown step of a backup; to save one, run raftd backup HOST:PORT FILE");
+  }
+  if (!status.ok()) call.reply->Error(Cat("ERR ", status.message()));
+}
+
 struct Command {
   std::string_view name;
   // With the name.
@@ -129,11 +155,16 @@ struct Command {
 };
 
 constexpr Command kCommands[] = {
-    {"INFO", 1, SIZE_MAX, "[section ...]", Info}, {"ROLE", 1, 1, "", TellRole},
-    {"WAIT", 3, 3, "numreplicas timeout", Wait},  {"RAFT.INFO", 1, 1, "", RaftInfo},
-    {"RAFT.ADD", 3, 3, "id host:port", Add},      {"RAFT.PROMOTE", 2, 2, "id", Promote},
-    {"RAFT.REMOVE", 2, 2, "id", Remove},          {"RAFT.TRANSFER", 2, 2, "id", HandOver},
+    {"INFO", 1, SIZE_MAX, "[section ...]", Info},
+    {"ROLE", 1, 1, "", TellRole},
+    {"WAIT", 3, 3, "numreplicas timeout", Wait},
+    {"RAFT.INFO", 1, 1, "", RaftInfo},
+    {"RAFT.ADD", 3, 3, "id host:port", Add},
+    {"RAFT.PROMOTE", 2, 2, "id", Promote},
+    {"RAFT.REMOVE", 2, 2, "id", Remove},
+    {"RAFT.TRANSFER", 2, 2, "id", HandOver},
     {"RAFT.SNAPSHOT", 1, 1, "", TakeSnapshot},
+    {"RAFT.BACKUP", 2, 3, "BARRIER | OPEN time | READ id, as raftd backup sends it", Backup},
 };
 
 }  // namespace

@@ -23,6 +23,8 @@ using raft::Cat;
 using raft::Status;
 
 constexpr size_t kTextWidth = 80;
+constexpr std::string_view kBackupUsage =
+    "raftd backup HOST:PORT FILE [--password-file FILE | --config FILE]";
 
 struct SecretSource {
   std::string_view setting;
@@ -39,6 +41,8 @@ constexpr std::array<SecretSource, 2> kSecretSources = {{
 std::string UnknownSetting(std::string_view name) {
   const std::string lower = redis::Lowercase(name);
   std::string remedy = "raftd --help lists them";
+  if (lower == "restore") remedy = "start each new node with --restore SOURCE";
+  if (lower.ends_with("backup")) remedy = "run raftd backup HOST:PORT FILE";
   if (lower.ends_with("pass") || lower.ends_with("password") || lower.ends_with("secret")) {
     const SecretSource& source = kSecretSources.at(lower.ends_with("secret") ? 1 : 0);
     remedy = Cat("put it in a file for --", source.setting, ", or in ", source.variable);
@@ -170,6 +174,11 @@ Status Check(const Options& options) {
         "--join and --peers exclude each other; use --peers to start a cluster, --join to enter "
         "one");
   }
+  if (!options.restore.empty() && !options.peers.contains(options.id)) {
+    return InvalidOption(
+        "--restore starts a new cluster, so --peers must name this node; a node that joins gets "
+        "the data from the cluster, without --restore");
+  }
   if (options.recording_data && !options.password.empty()) {
     return InvalidOption(
         "--recording-data would show stored data over HTTP without the password; remove one of "
@@ -179,12 +188,18 @@ Status Check(const Options& options) {
 }
 
 // Reads the arguments into *options, their names into *given, and that of --config into *file.
+// Those that are not options go to *operands, or are refused if it is null.
 Status ParseArguments(const std::vector<std::string>& arguments, Options* options,
-                      std::set<std::string_view>* given, std::string* file) {
+                      std::set<std::string_view>* given, std::string* file,
+                      std::vector<std::string>* operands) {
   for (size_t i = 0; i < arguments.size() && !options->help; ++i) {
     const std::string_view argument = arguments[i];
     if (argument == "--help" || argument == "-h" || argument == "--print-config") {
       (argument == "--print-config" ? options->print_config : options->help) = true;
+      continue;
+    }
+    if (operands != nullptr && !argument.starts_with('-')) {
+      operands->emplace_back(argument);
       continue;
     }
     const std::string_view name = argument.substr(0, argument.find('='));
@@ -211,6 +226,24 @@ Status ParseArguments(const std::vector<std::string>& arguments, Options* option
   return Status::Ok();
 }
 
+// Reads `raftd backup HOST:PORT FILE`. Of a node's configuration, it uses only the password.
+Status ParseBackupCommand(const std::vector<std::string>& arguments, Options* options) {
+  std::set<std::string_view> given;
+  std::string file;
+  std::vector<std::string> operands;
+  Status status = ParseArguments(arguments, options, &given, &file, &operands);
+  if (!status.ok() || options->help) return status;
+  const SecretSource& password = kSecretSources[0];
+  if (operands.size() != 3 || operands[2].empty() || options->print_config ||
+      given.size() > given.count(password.setting)) {
+    return InvalidOption(Cat("usage: ", kBackupUsage));
+  }
+  options->backup_file = operands[2];
+  status = ParseEndpoint(operands[1], &options->backup_node);
+  if (status.ok() && !file.empty()) status = ParseFile(file, given, options);
+  return status.ok() ? ReadSecret(password, options) : status;
+}
+
 // Breaks `text` into lines that begin with `prefix`.
 std::string Wrap(std::string_view prefix, std::string_view text) {
   const size_t width = kTextWidth - prefix.size();
@@ -232,9 +265,10 @@ uint64_t ClusterNumber(std::string_view name) {
 
 Status ParseOptions(const std::vector<std::string>& arguments, Options* options) {
   *options = {};
+  if (!arguments.empty() && arguments[0] == "backup") return ParseBackupCommand(arguments, options);
   std::set<std::string_view> given;
   std::string file;
-  Status status = ParseArguments(arguments, options, &given, &file);
+  Status status = ParseArguments(arguments, options, &given, &file, nullptr);
   if (options->help) return status;
   if (status.ok() && !file.empty()) status = ParseFile(file, given, options);
   // An incomplete configuration can be printed, as a template.
@@ -254,8 +288,14 @@ std::string HelpText() {
   std::string text = R"(Usage: raftd --id N --peers 1=HOST:PORT,2=HOST:PORT,... --data DIR [OPTIONS]
        raftd --id N --join HOST:PORT --address HOST:PORT --data DIR [OPTIONS]
        raftd --config FILE [OPTIONS]
+       )";
+  text += kBackupUsage;
+  text += R"(
 
 Runs one node of a replicated key-value store that speaks the Redis protocol.
+
+`raftd backup` saves the data of a running cluster through the client port of
+any node. The file has every write that was acknowledged before the command.
 
 Examples:
   # Start a single node, and talk to it
@@ -269,6 +309,11 @@ Examples:
   # Write a configuration file, and start a node from it
   raftd --id 1 --peers 1=127.0.0.1:7001 --data raft1 --print-config > raftd.conf
   raftd --config raftd.conf
+
+  # Save a backup, and start a new cluster from it
+  raftd backup 127.0.0.1:6379 raftd.backup
+  raftd --id 1 --peers 1=127.0.0.1:7011 --client 6381 --data new1 \
+    --restore raftd.backup
 )";
   const Options defaults;
   std::string_view group;
@@ -294,7 +339,8 @@ Environment:
   RAFTD_PASSWORD      The client password, if there is no --password-file.
   RAFTD_PEER_SECRET   The peer secret, if there is no --peer-secret-file.
 
-Documentation: docs/guide/raftd.md and docs/reference/redis.md
+Documentation: docs/guide/raftd.md, docs/guide/raftd-backup.md and
+docs/reference/redis.md
 )";
 }
 

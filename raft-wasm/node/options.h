@@ -26,6 +26,8 @@ struct Options {
   Endpoint join;
   bool learner = false;
   std::string data;
+  // A backup file or a node's directory, with whose data a new cluster starts.
+  std::string restore;
   // Empty: the host of this node's address.
   std::string bind;
   // Empty: `bind`.
@@ -60,6 +62,9 @@ struct Options {
   // What the program is asked for besides running.
   bool help = false;
   bool print_config = false;
+  // The arguments of `raftd backup`; empty without that command.
+  Endpoint backup_node;
+  std::string backup_file;
   // Settings that are valid, but probably not what was meant.
   std::vector<std::string> warnings;
 

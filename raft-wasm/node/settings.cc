@@ -214,6 +214,11 @@ constexpr auto kAllSettings = std::to_array<Setting>({
      kValue<&Options::learner>},
     {kMembership, "cluster", "NAME", "The cluster's name. Nodes refuse peers with another name.",
      kValue<&Options::cluster>},
+    {kMembership, "restore", "SOURCE",
+     "Start a new cluster with the data of a backup file, or of a stopped node's directory. Give "
+     "each node in --peers the same source and an empty --data directory. The cluster's name gets "
+     "a suffix that keeps the old nodes out.",
+     kValue<&Options::restore>},
     {kSecurity, "password-file", "FILE",
      "A file with the password that clients must send with AUTH or HELLO.",
      kValue<&Options::password_file>},
