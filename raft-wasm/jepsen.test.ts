@@ -5,10 +5,6 @@
  * `BACKTAB_SEED=n` the seed of the first.
  */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { Random } from '../shim/src/disk/testing/random.ts';
 import { testSeeds } from '../tests/support/random.ts';
@@ -16,11 +12,11 @@ import { browserSetting, isSet, numberSetting, roundsSetting } from '../tests/su
 import { runRound, type Round } from './testing/chaos.ts';
 import { FaultyProcesses } from './testing/faulty-processes.ts';
 import { FaultyTabs } from './testing/faulty-tabs.ts';
+import { assertLinearizable } from './testing/judge.ts';
 import { findLeader } from './testing/raftd-node.ts';
 import { until } from '../tests/support/until.ts';
 import { RedisError } from './testing/redis-client.ts';
 
-const judge = join(import.meta.dirname, '../build/native/raft-sim/judge_history');
 const browser = isSet('BACKTAB_TEST_BROWSER') ? browserSetting() : undefined;
 // The simulator covers the protocol. These rounds cover real sockets, and both kinds of storage in tabs.
 const [few, many] = browser === undefined ? [4, 20] : browser === 'chromium' ? [2, 10] : [1, 4];
@@ -46,17 +42,11 @@ const concurrency = browser === undefined ? 4 : 1;
 describe(`clients see one store in ${browser ?? 'processes'}`, { concurrency }, () => {
   for (const seed of seeds) {
     test(`seed ${seed}`, async (context) => {
-      const files = mkdtempSync(join(tmpdir(), 'raftd-history-'));
       const where = browser === undefined ? '' : ` BROWSER=${browser}`;
       const again = `again: make jepsen ROUNDS=1 SEED=${seed}${where}`;
       try {
         const round = await run(seed);
-        const path = join(files, 'history.log');
-        writeFileSync(path, round.history);
-        const { stdout } = spawnSync(judge, [path], { encoding: 'utf8' });
-        const faults = round.faults.join('\n');
-        assert.match(stdout, /: linearizable$/m, `${stdout}${path}; ${again}\n${faults}`);
-        rmSync(files, { recursive: true });
+        assertLinearizable(round.history, round.faults);
       } catch (error) {
         context.diagnostic(again);
         throw error;

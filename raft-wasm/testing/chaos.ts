@@ -3,13 +3,10 @@
  * what the clients saw is written down for raft-sim/judge_history.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { Random } from '../../shim/src/disk/testing/random.ts';
-import { History, keys, runClient } from './clients.ts';
-import { findLeader, type RaftdNode } from './raftd-node.ts';
-import { until } from '../../tests/support/until.ts';
-import { RedisError } from './redis-client.ts';
-
-const clientCount = 5;
+import type { Random } from '../../shim/src/disk/testing/random.ts';
+import { Load } from './load.ts';
+import type { RaftdNode } from './raftd-node.ts';
+import { smallValues } from './workloads.ts';
 
 /** A cluster in which things go wrong when they are told to. */
 export interface FaultyCluster<N extends RaftdNode = RaftdNode> {
@@ -52,11 +49,32 @@ export interface Round {
   readonly faults: readonly string[];
 }
 
+/** What a test has done to a cluster. */
+export class Story {
+  /** Each begins with its time in milliseconds. */
+  readonly lines: string[] = [];
+  readonly #start = Date.now();
+
+  note(what: string): void {
+    this.lines.push(`${Date.now() - this.#start} ${what}`);
+  }
+
+  /** The error of a failed test, with the story and the end of each node's log. */
+  explain(error: unknown, nodes: readonly RaftdNode[]): Error {
+    const logs = nodes.map((node) => `node ${node.id}:\n${node.log.slice(-4000)}`);
+    return new Error([String(error), ...this.lines, ...logs].join('\n'), { cause: error });
+  }
+}
+
 /** The ways between nodes, some of which are cut. */
 type Ways<N> = readonly (readonly [from: N, to: N])[];
 
 /** Chooses what one node is cut off from, and how. */
-function chooseCuts<N>(node: N, others: readonly N[], random: Random): [name: string, Ways<N>] {
+export function chooseCuts<N>(
+  node: N,
+  others: readonly N[],
+  random: Random,
+): [name: string, Ways<N>] {
   const out = others.map((other) => [node, other] as const);
   const back = others.map((other) => [other, node] as const);
   const one = random.below(others.length);
@@ -79,38 +97,23 @@ export async function runRound<N extends RaftdNode>(
   cluster: FaultyCluster<N>,
   length: Length,
 ): Promise<Round> {
-  const history = new History();
-  const story: string[] = [];
-  const start = Date.now();
-  const note = (what: string): void => {
-    story.push(`${Date.now() - start} ${what}`);
-  };
-  let over = false;
-  const clients = Array.from({ length: clientCount }, (_, i) =>
-    runClient(i, cluster.nodes, history, new Random(seed * 100 + i), () => over),
-  );
-  const clientsGoOn = async (): Promise<void> => {
-    const before = history.answered;
-    await until(
-      'the clients are answered again',
-      () => history.answered >= before + length.operations,
-    );
-  };
+  const story = new Story();
+  const load = new Load(seed, cluster.nodes, [smallValues()]);
   const makeTrouble = async (): Promise<void> => {
     const nodes = cluster.nodes.filter((each) => !cluster.isRemoved(each));
     const node = random.pick(nodes);
     // Half of the time something is made good, or soon nothing would work any more.
     if (random.below(2) === 0) {
-      note(`heal ${node.id}`);
+      story.note(`heal ${node.id}`);
       await cluster.heal(node);
     } else if (cluster.cut !== undefined && random.below(3) === 0) {
       const others = nodes.filter((other) => other !== node);
       const [name, ways] = chooseCuts(node, others, random);
-      note(`${node.id} ${name}`);
+      story.note(`${node.id} ${name}`);
       await Promise.all(ways.map(async ([from, to]) => await cluster.cut?.(from, to)));
     } else {
       const [name, happen] = random.pick(cluster.faults);
-      note(`${name} ${node.id}`);
+      story.note(`${name} ${node.id}`);
       await happen(node, random);
     }
   };
@@ -121,44 +124,19 @@ export async function runRound<N extends RaftdNode>(
       await delay(random.below(length.pauseMs));
     }
     for (const node of cluster.nodes) await cluster.heal(node);
-    note('all are well');
-    await clientsGoOn();
-    note('all end and start again');
+    story.note('all are well');
+    await load.goesOn(length.operations);
+    story.note('all end and start again');
     await cluster.restart();
-    await clientsGoOn();
-    over = true;
-    await Promise.all(clients);
-    note('all are read from');
-    await readFromAll(cluster.nodes, history);
+    await load.goesOn(length.operations);
+    story.note('all are read from');
+    const history = await load.finish();
     if (cluster.failures.length > 0) throw new Error(cluster.failures.join('\n'));
-    return { history: history.toString(), faults: story };
+    return { history, faults: story.lines };
   } catch (error) {
-    const logs = cluster.nodes.map((node) => `node ${node.id}:\n${node.log.slice(-4000)}`);
-    throw new Error([String(error), ...story, ...logs].join('\n'), { cause: error });
+    throw story.explain(error, cluster.nodes);
   } finally {
-    over = true;
-    await Promise.allSettled(clients);
+    await load.stop();
     await cluster.close();
-  }
-}
-
-/** Asks each member for each key: it has to show what was acknowledged. */
-async function readFromAll(nodes: readonly RaftdNode[], history: History): Promise<void> {
-  const members = async (): Promise<readonly number[] | undefined> =>
-    (await (await findLeader(nodes)).info())?.members;
-  const now = await until('the leader names the members', members);
-  for (const node of nodes.filter((each) => now.includes(each.id))) {
-    for (const key of keys) {
-      const process = clientCount + node.id;
-      history.add(process, 'invoke', 'get', key, '');
-      const value = await until(`node ${node.id} answers at last`, async () => {
-        const reply = await node.ask('GET', key);
-        if (reply !== undefined && !(reply instanceof RedisError)) return { reply };
-        // A removal whose answer was lost may take effect as late as this.
-        return (await members())?.includes(node.id) === false ? 'removed' : undefined;
-      });
-      const seen = value === 'removed' ? '' : String(value.reply ?? '');
-      history.add(process, value === 'removed' ? 'fail' : 'ok', 'get', key, seen);
-    }
   }
 }

@@ -1,13 +1,9 @@
-/** Clients that use a few keys at the same time and write down what they see, for judge_history. */
+/** Clients that use the same keys at the same time and write down what they see, for judge_history. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '../../shim/src/disk/testing/random.ts';
 import type { RaftdNode } from './raftd-node.ts';
 import { Disconnected, RedisError, type RedisClient, type Reply } from './redis-client.ts';
-
-export const keys = ['a', 'b', 'c'];
-
-/** A node may be stopped, or cut off. */
-const patienceMs = 1500;
+import type { Operation, Workload } from './workloads.ts';
 
 interface Event {
   process: number;
@@ -20,16 +16,9 @@ interface Event {
 /** The history of all clients, in the order in which things happened. */
 export class History {
   readonly #events: Event[] = [];
-  #answered = 0;
-
-  /** How many operations were answered. */
-  get answered(): number {
-    return this.#answered;
-  }
 
   add(process: number, type: string, operation: string, key: string, value: string): void {
     this.#events.push({ process, type, operation, key, value });
-    if (type === 'ok') this.#answered++;
   }
 
   /** As judge_history reads it. */
@@ -58,7 +47,7 @@ export class History {
         if (!shown.has(written)) shown.set(written, at);
       }
     });
-    let processes = 1 + Math.max(0, ...events.map(({ process }) => process));
+    let processes = 1 + events.reduce((most, { process }) => Math.max(most, process), 0);
     const begun = new Map<number, Event>();
     const later = new Map<number, Event[]>();
     events.forEach((event, at) => {
@@ -82,9 +71,13 @@ export class History {
 }
 
 /** What an answer says about an operation: `info` if nobody knows whether it takes effect. */
-function outcomeOf(reply: Reply | undefined, reads: boolean): 'ok' | 'fail' | 'info' {
+function outcomeOf(
+  reply: Reply | undefined,
+  reads: boolean,
+  refusals: RegExp,
+): 'ok' | 'fail' | 'info' {
   if (reply instanceof RedisError) {
-    if (/^(TRYAGAIN|MISCONF)/.test(reply.message)) return 'fail';
+    if (refusals.test(reply.message)) return 'fail';
     if (!reply.message.startsWith('UNCONFIRMED')) throw reply;
   } else if (reply !== undefined) {
     return 'ok';
@@ -92,39 +85,55 @@ function outcomeOf(reply: Reply | undefined, reads: boolean): 'ok' | 'fail' | 'i
   return reads ? 'fail' : 'info';
 }
 
+/** What clients need of the test that runs them. */
+export interface Supervisor {
+  readonly history: History;
+  /** The nodes that a client may connect to. */
+  readonly nodes: readonly RaftdNode[];
+  /** Resolves to whether the client goes on. It may wait first. */
+  goesOn(): Promise<boolean>;
+  /** Is told of each operation that has ended. */
+  count(workload: Workload, operation: Operation, reply: Reply | undefined): void;
+}
+
 /** A client that asks one thing after the other, of any node that answers. */
 export async function runClient(
   number: number,
-  nodes: readonly RaftdNode[],
-  history: History,
+  workload: Workload,
   random: Random,
-  isOver: () => boolean,
+  supervisor: Supervisor,
 ): Promise<void> {
+  const { history } = supervisor;
   let connection: RedisClient | undefined;
-  for (let count = 0; !isOver(); count++) {
+  for (let count = 0; await supervisor.goesOn(); count++) {
     try {
-      connection ??= await random.pick(nodes).connect();
+      connection ??= await random.pick(supervisor.nodes).connect();
     } catch (error) {
       if (!(error instanceof Disconnected)) throw error;
       await delay(20);
       continue;
     }
-    const key = random.pick(keys);
-    const operation = random.pick(['get', 'append', 'append', 'put']);
-    const value = operation === 'get' ? '' : `${number}.${count} `;
-    history.add(number, 'invoke', operation, key, value);
-    const command = { get: ['GET', key], append: ['APPEND', key, value], put: ['SET', key, value] };
-    // cast: one of the three above.
-    const words = command[operation as keyof typeof command];
+    const key = random.pick(workload.keys);
+    const operation = random.pick(workload.operations);
+    const reads = operation === 'get';
+    const id = reads ? '' : `${number}.${count} `;
+    history.add(number, 'invoke', operation, key, id);
+    const name = { get: 'GET', append: 'APPEND', put: 'SET' }[operation];
+    const words = reads ? [name, key] : [name, key, workload.valueOf(id)];
+    const asked = connection;
+    const timer = setTimeout(() => asked.close(), workload.patienceMs);
     let reply: Reply | undefined;
     try {
-      reply = await Promise.race([connection.ask(...words), delay(patienceMs, undefined)]);
+      reply = await asked.ask(...words);
     } catch (error) {
       if (!(error instanceof Disconnected)) throw error;
+    } finally {
+      clearTimeout(timer);
     }
-    const outcome = outcomeOf(reply === null ? '' : reply, operation === 'get');
-    const seen = operation === 'get' && typeof reply === 'string' ? reply : value;
+    const outcome = outcomeOf(reply, reads, workload.refusals);
+    const seen = reads && typeof reply === 'string' ? workload.idsOf(reply) : id;
     history.add(number, outcome, operation, key, seen);
+    supervisor.count(workload, operation, reply);
     if (outcome !== 'ok' || random.below(50) === 0) {
       connection.close();
       connection = undefined;

@@ -1,15 +1,18 @@
 /** Clusters of real raftd processes on this machine, for tests. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import type { PrivateNetwork } from './private-network.ts';
 import { findLeader, RaftdNode } from './raftd-node.ts';
 import { until } from '../../tests/support/until.ts';
 import { RedisClient, RedisError, type Reply } from './redis-client.ts';
 
-const program = join(import.meta.dirname, '../../build/native/raft-wasm/raftd');
+/** The native raftd of this checkout. */
+export const currentProgram = join(import.meta.dirname, '../../build/native/raft-wasm/raftd');
 
 /** One node, whose process may end and start again. */
 export class Node extends RaftdNode {
@@ -17,6 +20,8 @@ export class Node extends RaftdNode {
   readonly clientPort: number;
   readonly httpPort: number;
   readonly directory: string;
+  /** The executable of the node's next start. */
+  program = currentProgram;
   log = '';
   /** How processes ended that nobody had ended. */
   readonly failures: string[] = [];
@@ -48,7 +53,7 @@ export class Node extends RaftdNode {
     const ports = ['--client', this.clientPort, '--http', this.httpPort];
     const own = ['--id', this.id, '--data', this.directory, ...ports];
     const before = [...launcher, ...(this.#network?.launcher(this.id) ?? [])];
-    const [command = program, ...rest] = [...before, program, ...own.map(String), ...args];
+    const [command = '', ...rest] = [...before, this.program, ...own.map(String), ...args];
     const child = spawn(command, rest, { stdio: ['ignore', 'ignore', 'pipe'] });
     child.stderr.setEncoding('utf8').on('data', (text: string) => (this.log += text));
     this.#process = child;
@@ -65,6 +70,38 @@ export class Node extends RaftdNode {
   async signal(signal: NodeJS.Signals): Promise<number | null> {
     this.#process?.kill(signal);
     return signal === 'SIGSTOP' || signal === 'SIGCONT' ? null : await this.#exited;
+  }
+
+  /** Lets the process run for only a part of the time, as a busy machine does, until it has ended. */
+  async slowDown(runMs: number, pauseMs: number): Promise<void> {
+    for (const child = this.#process; child !== undefined && child === this.#process;) {
+      child.kill('SIGSTOP');
+      await delay(pauseMs);
+      child.kill('SIGCONT');
+      await delay(runMs);
+    }
+  }
+
+  /** The names of the node's files that begin with a prefix, in ascending order. */
+  files(prefix = ''): string[] {
+    return readdirSync(this.directory)
+      .filter((name) => name.startsWith(prefix))
+      .sort();
+  }
+
+  /** The size of all its files. */
+  diskBytes(): number {
+    return this.files()
+      .map((name) => statSync(join(this.directory, name), { throwIfNoEntry: false })?.size ?? 0)
+      .reduce((sum, size) => sum + size, 0);
+  }
+
+  /** The most memory that its process has had resident; 0 if it has none. */
+  peakResidentBytes(): number {
+    const pid = this.#process?.pid;
+    // The file of a child exists until this process has handled its exit.
+    const status = pid === undefined ? '' : readFileSync(`/proc/${pid}/status`, 'latin1');
+    return 1024 * Number(/^VmHWM:\s*(\d+)/m.exec(status)?.[1] ?? 0);
   }
 }
 
@@ -91,11 +128,17 @@ export class Cluster {
     this.#args = args;
   }
 
-  /** Starts a new cluster, and waits until it has a leader. */
-  static async start(size: number, args: readonly string[] = [], place?: Place): Promise<Cluster> {
+  /** A new cluster of which no node runs yet. */
+  static async plan(size: number, args: readonly string[] = [], place?: Place): Promise<Cluster> {
     const cluster = new Cluster(['--tick-ms', '50', ...args], place);
     for (let id = 1; id <= size; id++) await cluster.#add(id);
     cluster.#peers = cluster.nodes.map((node) => `${node.id}=${node.address}`).join();
+    return cluster;
+  }
+
+  /** Starts a new cluster, and waits until it has a leader. */
+  static async start(size: number, args: readonly string[] = [], place?: Place): Promise<Cluster> {
+    const cluster = await Cluster.plan(size, args, place);
     for (const node of cluster.nodes) cluster.restart(node);
     await cluster.leader();
     return cluster;
@@ -118,8 +161,9 @@ export class Cluster {
   }
 
   /** Starts a new node that asks `contact` for admission. */
-  async join(id: number, contact: Node): Promise<Node> {
+  async join(id: number, contact: Node, program = currentProgram): Promise<Node> {
     const node = await this.#add(id);
+    node.program = program;
     this.restart(node, ['--join', contact.address]);
     return node;
   }
@@ -137,6 +181,16 @@ export class Cluster {
         ? undefined
         : reply;
     });
+  }
+
+  /** Closes the cluster when a test ends, and shows the end of each log if the test has failed. */
+  endWith(context: TestContext): this {
+    context.after(async () => {
+      await this.close();
+      if (context.passed) return;
+      for (const { id, log } of this.nodes) context.diagnostic(`node ${id}:\n${log.slice(-8000)}`);
+    });
+    return this;
   }
 
   async close(): Promise<void> {

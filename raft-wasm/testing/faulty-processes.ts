@@ -2,6 +2,9 @@
  * A cluster of real processes that are killed, stopped and continued, get full disks, are cut off from
  * each other, join and are removed.
  */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Random } from '../../shim/src/disk/testing/random.ts';
 import type { FaultyCluster } from './chaos.ts';
@@ -13,7 +16,7 @@ import { SmallDisks } from './small-disks.ts';
 const mostNodes = 8;
 const diskMegabytes = 4;
 
-const args = ['--tick-ms', '20', '--request-timeout-ms', '1000', '--snapshot-bytes', '20000'];
+const quick = ['--tick-ms', '20', '--request-timeout-ms', '1000', '--snapshot-bytes', '20000'];
 
 export class FaultyProcesses implements FaultyCluster<Node> {
   readonly faults: FaultyCluster<Node>['faults'] = [
@@ -29,24 +32,41 @@ export class FaultyProcesses implements FaultyCluster<Node> {
   readonly #cluster: Cluster;
   readonly #disks: SmallDisks;
   readonly #network: PrivateNetwork;
+  /** The directory of the nodes' files, unless they are on the small disks. */
+  readonly #roomy: string | undefined;
   readonly #stopped = new Set<Node>();
   readonly #full = new Set<Node>();
   readonly #removed = new Set<Node>();
   /** What is cut: from whom to whom. */
   #cuts: (readonly [from: Node, to: Node])[] = [];
 
-  private constructor(cluster: Cluster, disks: SmallDisks, network: PrivateNetwork) {
+  private constructor(
+    cluster: Cluster,
+    disks: SmallDisks,
+    network: PrivateNetwork,
+    roomy: string | undefined,
+  ) {
     this.#cluster = cluster;
     this.#disks = disks;
     this.#network = network;
+    this.#roomy = roomy;
   }
 
-  static async start(size: number): Promise<FaultyProcesses> {
+  /**
+   * @param options.args - replace those for frequent snapshots and short timeouts
+   * @param options.isRoomy - puts the files on this machine's disk, which the fault `fill` leaves alone
+   */
+  static async start(
+    size: number,
+    { args = quick, isRoomy = false } = {},
+  ): Promise<FaultyProcesses> {
     requirePrivateNetwork();
     const disks = await SmallDisks.mount(mostNodes, diskMegabytes);
     const network = await PrivateNetwork.make(mostNodes, disks.launcher);
-    const place = { directory: disks.directory, launcher: disks.launcher, network };
-    return new FaultyProcesses(await Cluster.start(size, args, place), disks, network);
+    const roomy = isRoomy ? mkdtempSync(join(tmpdir(), 'raftd-')) : undefined;
+    for (let id = 1; roomy !== undefined && id <= mostNodes; id++) mkdirSync(join(roomy, `${id}`));
+    const place = { directory: roomy ?? disks.directory, launcher: disks.launcher, network };
+    return new FaultyProcesses(await Cluster.start(size, args, place), disks, network, roomy);
   }
 
   get nodes(): readonly Node[] {
@@ -89,6 +109,7 @@ export class FaultyProcesses implements FaultyCluster<Node> {
     await this.#cluster.close();
     this.#network.end();
     this.#disks.unmount();
+    if (this.#roomy !== undefined) rmSync(this.#roomy, { recursive: true });
   }
 
   async #kill(node: Node): Promise<void> {

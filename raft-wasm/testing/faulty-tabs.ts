@@ -19,7 +19,7 @@ import { Disconnected, type RedisClient } from './redis-client.ts';
 const ids = [1, 2, 3];
 const network = 'raft';
 const peers = ids.map((id) => `${id}=node${id}:7000`).join();
-const args = ['--tick-ms', '50', '--request-timeout-ms', '1000', '--snapshot-bytes', '20000'];
+const quick = ['--tick-ms', '50', '--request-timeout-ms', '1000', '--snapshot-bytes', '20000'];
 
 /** Where the nodes' disks put what has to last. */
 type Storage = 'indexeddb' | 'opfs';
@@ -52,10 +52,15 @@ class TabNode extends RaftdNode {
     return net === undefined ? Promise.reject(new Disconnected()) : net.connect(this.name, 6379);
   }
 
+  /** The size of the files on its disk; undefined while there is no browser. */
+  async diskBytes(): Promise<number | undefined> {
+    return await this.#tabs.net?.diskBytes(this.name);
+  }
+
   async start(browser: KillableBrowser): Promise<void> {
     const program = await browser.run({
       program: '/build/wasm/raft-wasm/raftd.wasm',
-      args: ['--id', String(this.id), '--peers', peers, '--data', '/raft', ...args],
+      args: ['--id', String(this.id), '--peers', peers, '--data', '/raft', ...this.#tabs.args],
       disk: this.name,
       storage: this.#tabs.storage,
       name: this.name,
@@ -92,12 +97,14 @@ export class FaultyTabs implements FaultyCluster<TabNode> {
   /** By which clients reach the nodes, while there is a browser. */
   net: PageNetwork | undefined;
   readonly storage: Storage;
+  readonly args: readonly string[];
   readonly #browser: KillableBrowser;
   readonly #frozen = new Set<TabNode>();
 
-  private constructor(browser: KillableBrowser, storage: Storage) {
+  private constructor(browser: KillableBrowser, storage: Storage, args: readonly string[]) {
     this.#browser = browser;
     this.storage = storage;
+    this.args = args;
     const silence = async (node: TabNode): Promise<void> => await this.net?.silence(node.name);
     this.faults = [
       // A frozen tab cannot end its worker.
@@ -111,9 +118,14 @@ export class FaultyTabs implements FaultyCluster<TabNode> {
     ];
   }
 
-  static async start(name: BrowserName, storage: Storage = 'indexeddb'): Promise<FaultyTabs> {
+  /** @param args - replace those for frequent snapshots and short timeouts */
+  static async start(
+    name: BrowserName,
+    storage: Storage = 'indexeddb',
+    args: readonly string[] = quick,
+  ): Promise<FaultyTabs> {
     const browser = await KillableBrowser.start(name);
-    const tabs = new FaultyTabs(browser, storage);
+    const tabs = new FaultyTabs(browser, storage, args);
     if (storage === 'opfs') {
       const page = await browser.open();
       for (const node of tabs.nodes) await settleLog(page, `${network}/${node.name}`);

@@ -17,6 +17,7 @@ interface Connections {
   /** What comes next; undefined at the end. */
   read(connection: number): Promise<string | undefined>;
   close(connection: number): void;
+  diskBytes(disk: string): Promise<number>;
 }
 
 declare global {
@@ -92,17 +93,25 @@ export class PageNetwork {
             }
           },
           write: async (connection, latin1) => {
-            const bytes = Uint8Array.from(latin1, (character) => character.charCodeAt(0));
+            const bytes = new Uint8Array(latin1.length);
+            for (let i = 0; i < bytes.length; i++) bytes[i] = latin1.charCodeAt(i);
             await open[connection]?.writer.write(bytes);
           },
           read: async (connection) => {
             const next = await open[connection]?.reader.read().catch(() => undefined);
-            return next?.value && String.fromCharCode(...next.value);
+            if (next?.value === undefined) return undefined;
+            // A call takes only so many arguments.
+            let latin1 = '';
+            for (let at = 0; at < next.value.length; at += 8192) {
+              latin1 += String.fromCharCode(...next.value.subarray(at, at + 8192));
+            }
+            return latin1;
           },
           close: (connection) => {
             open[connection]?.reader.cancel().catch(() => undefined);
             open[connection]?.writer.abort().catch(() => undefined);
           },
+          diskBytes: async (disk) => (await package_.openDisk(disk, { network }).usage()).size,
         };
       },
       '/shim/dist/index.js',
@@ -127,6 +136,11 @@ export class PageNetwork {
       if (late !== undefined) new PageStream(this.#page, late).destroy();
     });
     throw new Disconnected();
+  }
+
+  /** The size of the files on the disk that has a node's name. */
+  diskBytes(node: string): Promise<number> {
+    return this.#page.evaluate((it) => globalThis.connections.diskBytes(it), node);
   }
 
   /** Loses from now on all that one node sends to another. */
