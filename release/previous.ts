@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root } from '../builder/checkout.ts';
+import { root, toolchain } from '../builder/checkout.ts';
 import { digest, digestOfPath } from '../builder/digest.ts';
 import { ToolError } from '../builder/errors.ts';
 import { openStore } from '../builder/store.ts';
@@ -33,7 +33,7 @@ function madeBy(commit: string, script: string, ...inputs: string[]) {
     const cwd = mkdtempSync(join(tmpdir(), 'backtab-previous-'));
     try {
       execFileSync('tar', ['-x'], { cwd, input: archive.stdout });
-      const env: NodeJS.ProcessEnv = { ...process.env, OUT, CHECKOUT: root };
+      const env: NodeJS.ProcessEnv = { ...process.env, OUT, CHECKOUT: root, TOOLCHAIN: toolchain };
       // It needs a toolchain of its own, and its make would build nothing for an installed package.
       // Empty values would not do, since some of its scripts would take an empty path as the toolchain.
       delete env['BACKTAB_TOOLCHAIN'];
@@ -124,6 +124,21 @@ const vectorized = madeBy(
 
 /** Resolves to the directory with that release's programs of bench/compute, and its tarball of PostgreSQL 18. It builds them first. */
 export const vectorizedPrograms = (): Promise<string> => vectorized.make();
+
+/** This checkout's toolchain has the sources of its two libraries, and ccache may have its objects. */
+const raftd = madeBy(
+  '94ea105e',
+  `export BACKTAB_TOOLCHAIN="$TOOLCHAIN"
+  "$CHECKOUT/sdk/setup.sh" llhttp mbedtls
+  ln -s "$CHECKOUT/node_modules" node_modules
+  eval "$(node_modules/.bin/node tools/ccache/environment.ts native)"
+  cmake -S . -B build/native -DCMAKE_BUILD_TYPE=RelWithDebInfo --log-level=WARNING
+  cmake --build build/native --target raftd -j "$(nproc)"
+  cp build/native/raft-wasm/raftd "$OUT"`,
+);
+
+/** Resolves to the native raftd of 0.4.0, which writes only version 1 of entries and snapshots. It builds it first. */
+export const previousRaftd = async (): Promise<string> => join(await raftd.make(), 'raftd');
 
 /** The directory with hello.wasm, file-server.wasm and the tarballs of `backtab` and Redis. */
 export const previousRelease = (): string => packages.directory();
