@@ -26,6 +26,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   interfaces: 'interfaces/main.ts',
   sim: 'sim/main.ts',
   cluster: 'cluster/main.ts',
+  snapshots: 'cluster/snapshots.ts',
 };
 
 /** Those that run only by name, and only print their figures. */

@@ -1,4 +1,4 @@
-# The clients of the suites `cluster` and `servers`.
+# The clients of the suites `cluster`, `snapshots` and `servers`.
 add_executable(bench-cluster-load EXCLUDE_FROM_ALL load.cc etcd.cc http.cc memcached.cc redis.cc)
 add_dependencies(benchmarks bench-cluster-load)
 target_compile_options(bench-cluster-load PRIVATE -fno-exceptions -fno-rtti)

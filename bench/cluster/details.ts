@@ -74,15 +74,14 @@ function describe({ clients, bytes }: Load): string {
   return `${clients} × ${bytes} B`;
 }
 
-const { cluster, stop } = await startRaftd();
+const store = await startRaftd();
 let native: NativeRow[];
 let failover: number[];
 try {
-  const { clientPort } = await cluster.leader();
-  native = await measureNatively({ protocol: 'redis', port: clientPort, stop });
-  failover = await measureFailover(cluster);
+  native = await measureNatively(store);
+  failover = await measureFailover(store.cluster);
 } finally {
-  await stop();
+  await store.stop();
 }
 const heads = ['writes/s', 'p50, ms', 'p99, ms'];
 console.log(

@@ -1,5 +1,6 @@
 // As much of HTTP/2 (RFC 9113), gRPC and protocol buffers as a Put takes. What a client library
 // would do besides costs processor time that the store is measured with.
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
@@ -11,6 +12,11 @@ constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 constexpr size_t kFrameHeaderSize = 9;
 // What comes before a message of gRPC: whether it is compressed, and its size.
 constexpr size_t kMessageHeaderSize = 5;
+// The protocol's defaults. etcd enlarges the windows, but not the frames.
+constexpr int64_t kMaxFrameSize = 16'384;
+constexpr int64_t kDefaultWindow = 65'535;
+constexpr size_t kSettingSize = 6;
+constexpr uint64_t kInitialWindowSetting = 4;
 
 enum FrameType : uint8_t {
   kData = 0,
@@ -85,9 +91,11 @@ class Etcd : public Conversation {
     std::string put;
     AppendField(1, key, &put);
     AppendField(2, value, &put);
-    std::string message(1, '\0');
-    AppendBigEndian(put.size(), 4, &message);
-    AppendFrame(kData, kEndStream, stream_, message + put, output);
+    message_.assign(1, '\0');
+    AppendBigEndian(put.size(), 4, &message_);
+    unsent_ = message_.append(put);
+    stream_window_ = initial_window_;
+    SendData(output);
   }
 
   Outcome Take(std::string* input, std::string* output) override {
@@ -102,20 +110,57 @@ class Etcd : public Conversation {
       if ((type == kSettings || type == kPing) && (flags & kAcknowledges) == 0) {
         AppendFrame(type, kAcknowledges, 0, type == kPing ? payload : std::string_view(), output);
       }
+      if (type == kSettings) TakeSettings(payload);
+      if (type == kWindowUpdate) {
+        const uint64_t stream = ReadBigEndian(frame.substr(5, 4));
+        const auto increment = static_cast<int64_t>(ReadBigEndian(payload));
+        if (stream == 0) connection_window_ += increment;
+        if (stream == stream_) stream_window_ += increment;
+      }
       // An error comes without a message.
       written_ |= type == kData && size > kMessageHeaderSize;
       const bool ends = (type == kData || type == kHeaders) && (flags & kEndStream) != 0;
       input->erase(0, kFrameHeaderSize + size);
       if (ends) return written_ ? Outcome::kWritten : Outcome::kFailed;
     }
+    SendData(output);
     return Outcome::kNone;
   }
 
  private:
+  // Appends as much of the request as flow control allows.
+  void SendData(std::string* output) {
+    for (;;) {
+      const int64_t size = std::min({static_cast<int64_t>(unsent_.size()), kMaxFrameSize,
+                                     connection_window_, stream_window_});
+      if (size <= 0) return;
+      const std::string_view data = unsent_.substr(0, static_cast<size_t>(size));
+      unsent_.remove_prefix(data.size());
+      connection_window_ -= size;
+      stream_window_ -= size;
+      AppendFrame(kData, unsent_.empty() ? kEndStream : 0, stream_, data, output);
+    }
+  }
+
+  void TakeSettings(std::string_view settings) {
+    for (; settings.size() >= kSettingSize; settings.remove_prefix(kSettingSize)) {
+      if (ReadBigEndian(settings.substr(0, 2)) != kInitialWindowSetting) continue;
+      const auto window = static_cast<int64_t>(ReadBigEndian(settings.substr(2, 4)));
+      stream_window_ += window - initial_window_;
+      initial_window_ = window;
+    }
+  }
+
   const std::string headers_ = RequestHeaders();
   // Of the last request; clients have odd numbers.
   uint32_t stream_ = 0;
   bool written_ = false;
+  // The last request, and its end that waits for a window.
+  std::string message_;
+  std::string_view unsent_;
+  int64_t initial_window_ = kDefaultWindow;
+  int64_t connection_window_ = kDefaultWindow;
+  int64_t stream_window_ = 0;
 };
 
 }  // namespace

@@ -5,11 +5,17 @@
 //
 // prints how many values of so many bytes were written in a second, and the microseconds that half
 // of the writes and 99 of 100 took at most.
+//
+//   load redis|etcd|memcached|http HOST PORT CLIENTS BYTES trace KEYS
+//
+// writes so many keys in turn until it is killed. For each write, it prints a line with the times
+// of the request and the answer, in milliseconds of the monotonic clock.
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
@@ -17,10 +23,12 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <functional>
 #include <map>
 #include <memory>
 #include <random>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "bench/cluster/conversation.h"
@@ -43,6 +51,7 @@ struct Client {
   std::unique_ptr<Conversation> conversation;
   std::string input;
   std::string output;
+  uint32_t key = 0;
   Clock::time_point asked;
 };
 
@@ -54,7 +63,7 @@ int Connect(const addrinfo& address) {
   return fd;
 }
 
-// Sends what the client has to say. It is little, and the store reads it.
+// Sends what the client has to say. It is one request, which fits into the socket's buffers.
 void Flush(Client* client) {
   for (size_t sent = 0; sent < client->output.size();) {
     const ssize_t taken =
@@ -83,49 +92,102 @@ double Percentile(std::vector<float>* times, double part) {
   return *place;
 }
 
-int Run(std::unique_ptr<Conversation> (*talk)(), const addrinfo& address, size_t count, size_t size,
-        std::chrono::milliseconds duration, std::chrono::milliseconds warm_up) {
-  std::vector<Client> clients(count);
-  std::vector<pollfd> polled;
-  std::minstd_rand random(1);
-  std::string value(size, '\0');
-  for (char& each : value) each = static_cast<char>('a' + random() % 26);
-  const auto write = [&](Client* client, Clock::time_point now) {
-    client->conversation->Write("key:" + std::to_string(random() % kKeys), value, &client->output);
-    client->asked = now;
-    Flush(client);
-  };
-  for (Client& client : clients) {
-    client.fd = Connect(address);
-    client.conversation = talk();
-    polled.push_back({client.fd, POLLIN, 0});
+// Clients that each write a value again as soon as the last one is answered.
+class Writers {
+ public:
+  using Talk = std::unique_ptr<Conversation> (*)();
+
+  // The address is borrowed.
+  Writers(Talk talk, const addrinfo* address, size_t count, size_t size,
+          std::function<uint32_t()> next_key)
+      : talk_(talk),
+        address_(address),
+        next_key_(std::move(next_key)),
+        value_(size, '\0'),
+        clients_(count),
+        polled_(count) {
+    std::minstd_rand random(1);
+    for (char& each : value_) each = static_cast<char>('a' + random() % 26);
+    for (size_t i = 0; i < count; ++i) Open(i);
   }
-  const Clock::time_point start = Clock::now() + warm_up;
-  const Clock::time_point end = start + duration;
-  for (Client& client : clients) write(&client, Clock::now());
-  std::vector<float> times;
-  for (Clock::time_point now = Clock::now(); now < end; now = Clock::now()) {
-    if (poll(polled.data(), polled.size(), -1) < 0) Fail("poll");
-    for (size_t i = 0; i < count; ++i) {
-      if (polled[i].revents == 0) continue;
-      Client& client = clients[i];
+
+  void Start() {
+    for (Client& client : clients_) Write(&client, Clock::now());
+  }
+
+  // Waits for answers, and calls `written` with the times at which each write was asked and
+  // answered. Returns false if the store has refused one. That write is then sent again over a new
+  // connection, and its time goes on.
+  template <class Written>
+  bool Step(const Written& written) {
+    if (poll(polled_.data(), polled_.size(), -1) < 0) Fail("poll");
+    bool refused = false;
+    for (size_t i = 0; i < clients_.size(); ++i) {
+      if (polled_[i].revents == 0) continue;
+      Client& client = clients_[i];
       Receive(&client);
-      const Conversation::Outcome outcome =
-          client.conversation->Take(&client.input, &client.output);
-      if (outcome == Conversation::Outcome::kFailed) {
-        std::fprintf(stderr, "load: the store has refused a write: %s\n", client.input.c_str());
-        return 1;
+      switch (client.conversation->Take(&client.input, &client.output)) {
+        case Conversation::Outcome::kNone:
+          Flush(&client);
+          break;
+        case Conversation::Outcome::kWritten: {
+          const Clock::time_point answered = Clock::now();
+          written(client.asked, answered);
+          Write(&client, answered);
+          break;
+        }
+        case Conversation::Outcome::kFailed:
+          std::fprintf(stderr, "load: the store has refused a write: %s\n", client.input.c_str());
+          refused = true;
+          close(client.fd);
+          Open(i);
+          Send(&client);
+          break;
       }
-      if (outcome == Conversation::Outcome::kNone) {
-        Flush(&client);
-        continue;
-      }
-      const Clock::time_point answered = Clock::now();
-      if (answered >= start) {
-        times.push_back(std::chrono::duration<float, std::micro>(answered - client.asked).count());
-      }
-      write(&client, answered);
     }
+    return !refused;
+  }
+
+ private:
+  void Open(size_t i) {
+    Client& client = clients_[i];
+    client.fd = Connect(*address_);
+    client.conversation = talk_();
+    client.input.clear();
+    client.output.clear();
+    polled_[i] = {client.fd, POLLIN, 0};
+  }
+
+  void Write(Client* client, Clock::time_point now) {
+    client->key = next_key_();
+    client->asked = now;
+    Send(client);
+  }
+
+  void Send(Client* client) {
+    client->conversation->Write("key:" + std::to_string(client->key), value_, &client->output);
+    Flush(client);
+  }
+
+  const Talk talk_;
+  const addrinfo* const address_;
+  const std::function<uint32_t()> next_key_;
+  std::string value_;
+  std::vector<Client> clients_;
+  std::vector<pollfd> polled_;
+};
+
+int Summarize(Writers* writers, std::chrono::milliseconds duration,
+              std::chrono::milliseconds warm_up) {
+  const Clock::time_point start = Clock::now() + warm_up;
+  std::vector<float> times;
+  const auto written = [&](Clock::time_point asked, Clock::time_point answered) {
+    if (answered < start) return;
+    times.push_back(std::chrono::duration<float, std::micro>(answered - asked).count());
+  };
+  writers->Start();
+  while (Clock::now() < start + duration) {
+    if (!writers->Step(written)) return 1;
   }
   if (times.empty()) {
     std::fputs("load: no write was answered in time\n", stderr);
@@ -135,6 +197,19 @@ int Run(std::unique_ptr<Conversation> (*talk)(), const addrinfo& address, size_t
   std::printf("%.0f %.0f %.0f\n", static_cast<double>(times.size()) / seconds,
               Percentile(&times, 0.5), Percentile(&times, 0.99));
   return 0;
+}
+
+[[noreturn]] void Trace(Writers* writers) {
+  const auto milliseconds = [](Clock::time_point time) {
+    return std::chrono::duration<double, std::milli>(time.time_since_epoch()).count();
+  };
+  writers->Start();
+  for (;;) {
+    writers->Step([&](Clock::time_point asked, Clock::time_point answered) {
+      std::printf("%.3f %.3f\n", milliseconds(asked), milliseconds(answered));
+    });
+    if (std::fflush(stdout) != 0) Fail("print");
+  }
 }
 
 }  // namespace
@@ -147,8 +222,10 @@ int main(int argc, char** argv) {
       {"http", TalkHttp}};
   const auto protocol = protocols.find(argc == 7 || argc == 8 ? argv[1] : "");
   if (protocol == protocols.end()) {
-    std::fputs("usage: load redis|etcd|memcached|http HOST PORT CLIENTS BYTES MS [WARM_UP_MS]\n",
-               stderr);
+    std::fputs(
+        "usage: load redis|etcd|memcached|http HOST PORT CLIENTS BYTES MS [WARM_UP_MS]\n"
+        "       load redis|etcd|memcached|http HOST PORT CLIENTS BYTES trace KEYS\n",
+        stderr);
     return 2;
   }
   addrinfo hints = {};
@@ -159,7 +236,17 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "load: %s: %s\n", argv[2], gai_strerror(error));
     return 1;
   }
-  return Run(protocol->second, *address, std::strtoul(argv[4], nullptr, 10),
-             std::strtoul(argv[5], nullptr, 10), std::chrono::milliseconds(std::atol(argv[6])),
-             argc == 8 ? std::chrono::milliseconds(std::atol(argv[7])) : kWarmUp);
+  const bool traces = argc == 8 && std::strcmp(argv[6], "trace") == 0;
+  std::function<uint32_t()> next_key = [random = std::minstd_rand(1)]() mutable {
+    return static_cast<uint32_t>(random() % kKeys);
+  };
+  if (traces) {
+    const auto keys = static_cast<uint32_t>(std::max(std::atol(argv[7]), 1L));
+    next_key = [keys, count = uint32_t{0}]() mutable { return count++ % keys; };
+  }
+  Writers writers(protocol->second, address, std::strtoul(argv[4], nullptr, 10),
+                  std::strtoul(argv[5], nullptr, 10), std::move(next_key));
+  if (traces) Trace(&writers);
+  return Summarize(&writers, std::chrono::milliseconds(std::atol(argv[6])),
+                   argc == 8 ? std::chrono::milliseconds(std::atol(argv[7])) : kWarmUp);
 }

@@ -8,7 +8,7 @@ import { buildTargets } from '../support/build.ts';
 import { inIsolatedBrowser, mainBrowsers } from '../support/in-browsers.ts';
 import { report, type Row } from '../support/rows.ts';
 import { rounds, summarize } from './load.ts';
-import { runLoad, startEtcd, startRaftd, type Store } from './stores.ts';
+import { runLoad, startEtcd, startRaftd } from './stores.ts';
 import { measureLoads, storages } from './tabs.ts';
 
 const load = { clients: 64, bytes: 100 };
@@ -16,11 +16,10 @@ const load = { clients: 64, bytes: 100 };
 /** Resolves to the writes per second of raftd and of etcd, which take turns. */
 async function measureOnLinux(): Promise<number[]> {
   await using stack = new AsyncDisposableStack();
-  const { cluster, stop } = await startRaftd();
-  stack.defer(stop);
+  const raftd = await startRaftd();
+  stack.defer(() => raftd.stop());
   const etcd = await startEtcd();
   stack.defer(() => etcd.stop());
-  const raftd: Store = { protocol: 'redis', port: (await cluster.leader()).clientPort, stop };
   const runs = [raftd, etcd].map((store) => ({ store, printed: [] as string[] }));
   for (let round = 0; round < rounds; round++) {
     for (const { store, printed } of runs) printed.push(runLoad(store, load));

@@ -8,6 +8,7 @@ import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import { until } from '../../tests/support/until.ts';
 import { root } from '../../tests/support/tool.ts';
 import { output } from '../support/report.ts';
+import { etcdStatus, findEtcd, readEtcdSnapshot } from './etcd.ts';
 import { argumentsFor, type Load, type Protocol } from './load.ts';
 
 /** A store that runs until `stop`. */
@@ -18,7 +19,25 @@ export interface Store {
   stop(): Promise<void>;
 }
 
-const host = '127.0.0.1';
+/** A node of a replicated store. */
+export interface Member {
+  /** The port for clients. */
+  readonly port: number;
+  /** Resolves to undefined if the node does not answer. `applied` is an index of the log. */
+  status(): Promise<{ readonly leads: boolean; readonly applied: number } | undefined>;
+  /** Resolves when the node has made a copy of its whole state. */
+  snapshot(): Promise<void>;
+  kill(): Promise<unknown>;
+  /** Starts the node again, on its files. */
+  start(): void;
+}
+
+export interface Replicated extends Store {
+  readonly members: readonly Member[];
+}
+
+export const host = '127.0.0.1';
+export const loadGenerator = join(root, 'build/native/bench/cluster/bench-cluster-load');
 const ids = [1, 2, 3];
 
 /** All are on the disk of this checkout: what is temporary may be in memory. */
@@ -27,83 +46,81 @@ function newDirectory(): string {
   return mkdtempSync(join(output, 'cluster-'));
 }
 
-async function end(children: readonly ChildProcess[], directory: string): Promise<void> {
-  for (const child of children) {
-    if (child.exitCode !== null || child.signalCode !== null) continue;
-    const ended = once(child, 'exit');
-    child.kill('SIGKILL');
-    await ended;
-  }
-  rmSync(directory, { recursive: true });
+async function kill(child: ChildProcess): Promise<void> {
+  if (child.exitCode !== null || child.signalCode !== null) return;
+  const ended = once(child, 'exit');
+  child.kill('SIGKILL');
+  await ended;
+}
+
+/** The member that leads, once there is one. */
+export function leaderOf(members: readonly Member[]): Promise<Member> {
+  return until('a member leads', async () => {
+    for (const member of members) if ((await member.status())?.leads === true) return member;
+    return undefined;
+  });
 }
 
 /** Three nodes of raftd with its defaults. */
-export async function startRaftd(): Promise<{ cluster: Cluster; stop: () => Promise<void> }> {
+export async function startRaftd(): Promise<Replicated & { readonly cluster: Cluster }> {
   const directory = newDirectory();
   for (const id of ids) mkdirSync(join(directory, String(id)));
   const standard = ['--tick-ms', '100', '--log-level', 'warning'];
   const cluster = await Cluster.start(ids.length, standard, { directory, launcher: [] });
-  return {
-    cluster,
-    stop: async () => {
-      await cluster.close();
-      rmSync(directory, { recursive: true });
+  const members = cluster.nodes.map((node): Member => ({
+    port: node.clientPort,
+    status: () => node.info(),
+    async snapshot() {
+      const reply = await node.ask('RAFT.SNAPSHOT');
+      if (reply !== 'OK') throw new Error(`RAFT.SNAPSHOT was answered ${String(reply)}`);
     },
+    kill: () => node.signal('SIGKILL'),
+    start: () => cluster.restart(node),
+  }));
+  const stop = async (): Promise<void> => {
+    await cluster.close();
+    rmSync(directory, { recursive: true });
   };
+  return { protocol: 'redis', port: (await leaderOf(members)).port, members, cluster, stop };
 }
 
-/** Which of the members of an etcd cluster leads, by the ports for clients; none while there is none. */
-async function findEtcdLeader(ports: readonly number[]): Promise<number | undefined> {
-  for (const port of ports) {
-    try {
-      const url = `http://${host}:${port}/v3/maintenance/status`;
-      const response = await fetch(url, { method: 'POST', body: '{}' });
-      // cast: the answer of etcd 3.4.
-      const status = (await response.json()) as { header: { member_id: string }; leader?: string };
-      if (status.leader === status.header.member_id) return port;
-    } catch {
-      // It does not listen yet.
-    }
-  }
-  return undefined;
-}
-
-/** The program of Debian's package, which is not installed, as that would start it as a service. */
-function findEtcd(): string {
-  execFileSync(join(root, 'sdk/setup.sh'), ['etcd-server'], { stdio: 'inherit' });
-  const toolchain = process.env.BACKTAB_TOOLCHAIN ?? join(root, '.toolchain');
-  return join(toolchain, 'etcd-server/usr/bin/etcd');
-}
-
-/** Three members of etcd with its defaults. */
-export async function startEtcd(): Promise<Store> {
+/** Three members of etcd, with its defaults except for these options. */
+export async function startEtcd(options: Record<string, string> = {}): Promise<Replicated> {
   const program = findEtcd();
   const directory = newDirectory();
   const ports = await freePorts(2 * ids.length);
-  const members = ids.map((id, i) => ({
+  const addresses = ids.map((id, i) => ({
     name: `member${id}`,
-    client: ports[2 * i] ?? 0,
+    port: ports[2 * i] ?? 0,
     peer: `http://${host}:${ports[2 * i + 1]}`,
   }));
-  const children = members.map(({ name, client, peer }) =>
-    spawn(
-      program,
-      Object.entries({
-        name,
-        'data-dir': join(directory, name),
-        'listen-client-urls': `http://${host}:${client}`,
-        'advertise-client-urls': `http://${host}:${client}`,
-        'listen-peer-urls': peer,
-        'initial-advertise-peer-urls': peer,
-        'initial-cluster': members.map((each) => `${each.name}=${each.peer}`).join(),
-      }).flatMap(([option, value]) => [`--${option}`, value]),
-      { stdio: 'ignore' },
-    ),
-  );
-  const port = await until('etcd has a leader', () =>
-    findEtcdLeader(members.map(({ client }) => client)),
-  );
-  return { protocol: 'etcd', port, stop: () => end(children, directory) };
+  const members = addresses.map(({ name, port, peer }): Member => {
+    const url = `http://${host}:${port}`;
+    const args = Object.entries({
+      name,
+      'data-dir': join(directory, name),
+      'listen-client-urls': url,
+      'advertise-client-urls': url,
+      'listen-peer-urls': peer,
+      'initial-advertise-peer-urls': peer,
+      'initial-cluster': addresses.map((each) => `${each.name}=${each.peer}`).join(),
+      ...options,
+    }).flatMap(([option, value]) => [`--${option}`, value]);
+    const launch = (): ChildProcess => spawn(program, args, { stdio: 'ignore' });
+    let child = launch();
+    return {
+      port,
+      status: () => etcdStatus(url),
+      snapshot: () => readEtcdSnapshot(url),
+      kill: () => kill(child),
+      start: () => void (child = launch()),
+    };
+  });
+  const stop = async (): Promise<void> => {
+    for (const member of members) await member.kill();
+    rmSync(directory, { recursive: true });
+  };
+  return { protocol: 'etcd', port: (await leaderOf(members)).port, members, stop };
 }
 
 /**
@@ -129,13 +146,15 @@ export async function startRedis(): Promise<Store> {
   let said = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => (said += text));
   await until('redis-server is ready', () => said.includes('Ready to accept connections'));
-  return { protocol: 'redis', port, stop: () => end([child], directory) };
+  const stop = async (): Promise<void> => {
+    await kill(child);
+    rmSync(directory, { recursive: true });
+  };
+  return { protocol: 'redis', port, stop };
 }
 
 /** Runs the load generator on this machine, and returns what it printed. */
 export function runLoad({ protocol, port }: Store, load: Load): string {
   const args = argumentsFor(protocol, host, port, load);
-  return execFileSync(join(root, 'build/native/bench/cluster/bench-cluster-load'), args, {
-    encoding: 'utf8',
-  });
+  return execFileSync(loadGenerator, args, { encoding: 'utf8' });
 }

@@ -21,7 +21,8 @@ export type Table =
   | 'interfaces'
   | 'processes'
   | 'simulator'
-  | 'raft';
+  | 'raft'
+  | 'raft-snapshots';
 
 /** A time, a size, or a rate such as `requests/s` and `MB/s`. */
 export type Unit = `${'' | 'CPU '}${'ns' | 'µs' | 'ms' | 's'}` | 'MiB' | 'MB' | `${string}/s`;
