@@ -10,9 +10,7 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "raft-wasm/redis/keyspace.h"
@@ -24,8 +22,6 @@
 
 namespace redis {
 
-// The longest string that commands may put together. All nodes have to agree on it.
-inline constexpr size_t kMaxStringSize = size_t{64} << 20;
 // The longest reply to a command that takes nothing away, and to a transaction of such.
 inline constexpr size_t kMaxReplySize = 4 * kMaxStringSize;
 
@@ -36,6 +32,8 @@ inline constexpr std::string_view kOverflow = "ERR increment or decrement would 
 inline constexpr std::string_view kInfinite = "ERR increment would produce NaN or Infinity";
 inline constexpr std::string_view kWrongType =
     "WRONGTYPE Operation against a key holding the wrong kind of value";
+inline constexpr std::string_view kOutOfMemory =
+    "OOM command not allowed when used memory > 'maxmemory'.";
 inline constexpr std::string_view kTooLong =
     "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 
@@ -53,6 +51,9 @@ struct Call {
   uint64_t random = 0;
   // The node's memory limit, for CONFIG GET.
   uint64_t max_memory = 0;
+  // A pop whose reply would be longer is refused, as its elements would be lost; 0: no limit. It is
+  // the same on all nodes.
+  uint64_t max_popped_bytes = 0;
   // What WATCH found.
   std::vector<WatchedKey>* watched = nullptr;
 
@@ -81,13 +82,13 @@ struct Call {
   // Whether the argument names the only database, 0. If not, the error has been answered.
   bool IsDatabase(size_t i) const;
 
-  Keyspace::Entry* Find(std::string_view key) const { return keys->Find(key, now_ms); }
+  const Keyspace::Entry* Find(std::string_view key) const { return keys->Find(key, now_ms); }
   // Finds the value of a key that has to be of this type: std::string, Fields or List. *value is
   // null if there is no key. False if it is of another type, which has been answered.
   template <typename T>
-  bool Get(std::string_view key, T** value) const {
-    Keyspace::Entry* const entry = Find(key);
-    *value = entry == nullptr ? nullptr : As<T>(&entry->second.value);
+  bool Get(std::string_view key, const T** value) const {
+    const Keyspace::Entry* const entry = Find(key);
+    *value = entry == nullptr ? nullptr : As<T>(entry->second.value);
     if (entry == nullptr || *value != nullptr) return true;
     reply->Error(kWrongType);
     return false;
@@ -95,33 +96,20 @@ struct Call {
 
   // Gives a key a value, and the time at which it expires.
   void Set(std::string_view key, Value value, uint64_t expires_ms = kNever) const {
-    Keyspace::Entry* const entry = keys->Obtain(key, now_ms);
-    entry->second.value = std::move(value);
+    Keyspace::Entry* const entry = Change(key);
+    keys->SetValue(entry, std::move(value));
     keys->Expire(entry, expires_ms);
-    Change(entry);
   }
-  // The value of a key that has this type or is not there yet. It is made if need be, and empty
-  // then. The key counts as changed.
+  // Begins a change of a key, which those who watch it will notice. A key that is not there is
+  // made, with an empty string.
+  Keyspace::Entry* Change(std::string_view key) const { return keys->Obtain(key, now_ms, index); }
+  Keyspace::Entry* Change(const Keyspace::Entry* entry) const { return keys->Change(entry, index); }
+  // The same for a key that has this type, Fields or List, or is not there yet.
   template <typename T>
-  T* Obtain(std::string_view key) const {
-    Keyspace::Entry* const entry = keys->Obtain(key, now_ms);
-    Change(entry);
-    if constexpr (!std::is_same_v<T, std::string>) {
-      if (As<T>(&entry->second.value) == nullptr) entry->second.value = std::make_unique<T>();
-    }
-    return As<T>(&entry->second.value);
-  }
-  // The key has changed, for those who watch it.
-  void Change(Keyspace::Entry* entry) const { entry->second.version = index; }
-
-  template <typename T>
-  static T* As(Value* value) {
-    if constexpr (std::is_same_v<T, std::string>) {
-      return std::get_if<std::string>(value);
-    } else {
-      auto* const held = std::get_if<std::unique_ptr<T>>(value);
-      return held == nullptr ? nullptr : held->get();
-    }
+  Keyspace::Entry* Obtain(std::string_view key) const {
+    Keyspace::Entry* const entry = Change(key);
+    if (As<T>(entry->second.value) == nullptr) keys->SetValue(entry, std::make_unique<T>());
+    return entry;
   }
 };
 

@@ -40,9 +40,7 @@ void Unwatch(const Call& call) { call.reply->Ok(); }
 
 // The session is named by the entry that opens it.
 void OpenSession(const Call& call) {
-  if (call.sessions->Use(call.index, call.now_ms) == nullptr) {
-    call.sessions->Add(call.index, call.now_ms);
-  }
+  call.sessions->Open(call.index, call.now_ms);
   call.reply->Integer(static_cast<int64_t>(call.index));
 }
 

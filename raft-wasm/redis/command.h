@@ -62,6 +62,8 @@ std::string UnknownSubcommand(std::string_view command, std::string_view subcomm
 
 // Whether the command may take memory for good.
 bool MayGrow(const Command& command);
+// Whether FLUSHALL or FLUSHDB takes these arguments.
+bool IsValidFlush(std::span<const std::string_view> arguments);
 // Whether the strings in its reply are still there after it.
 bool LeavesStrings(const Command& command);
 

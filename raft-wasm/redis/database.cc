@@ -2,14 +2,13 @@
 
 #include <algorithm>
 #include <iterator>
+#include <limits>
+#include <optional>
 #include <utility>
 
-#include "raft-core/encoding.h"
 #include "raft-core/planted_bug.h"
-#include "raft-storage/snapshot_file.h"
 #include "raft-wasm/redis/command.h"
-#include "raft-wasm/redis/database_saver.h"
-#include "raft-wasm/redis/memory.h"
+#include "raft-wasm/redis/growth.h"
 
 namespace redis {
 namespace {
@@ -17,34 +16,20 @@ namespace {
 using raft::Status;
 using raft::StatusCode;
 
-// Earlier releases can read a snapshot that has no memory limits.
-constexpr uint64_t kVersionWithoutLimits = 1;
-constexpr uint64_t kVersionWithLimits = 2;
 // An entry frees more keys than it can add, so that memory does not grow with what has expired.
 constexpr size_t kMinFreed = 1000;
+// What Tidy frees of deleted data: about a millisecond's work.
+constexpr uint64_t kTidiedBytes = 1 << 20;
 // Reads that wait while the client takes the replies to those before them take no memory.
 constexpr size_t kEnoughReplyBytes = 1 << 20;
 
-uint64_t Mix(uint64_t a, uint64_t b) {
-  uint64_t mixed = (a ^ b * 0x9e3779b97f4a7c15) * 0xd6e8feb86659fd93;
-  mixed = (mixed ^ mixed >> 32) * 0xd6e8feb86659fd93;
-  return mixed ^ mixed >> 32;
+constexpr std::string_view kDiscarded =
+    "OUTDATED The command was executed, but its reply has been discarded";
+
+// How long a reply with removed data may be under a memory limit. Any one string fits.
+uint64_t MostRemovedBytes(uint64_t limit) {
+  return std::max<uint64_t>(limit / 2, kMaxStringSize + 1024);
 }
-
-class HashSink : public StateSink {
- public:
-  uint64_t hash() const { return hash_; }
-
- private:
-  void Take(std::string_view piece) override {
-    for (; piece.size() >= 8; piece.remove_prefix(8)) {
-      hash_ = Mix(hash_, raft::ReadUnsigned(piece.substr(0, 8)));
-    }
-    hash_ = Mix(hash_, raft::ReadUnsigned(piece));
-  }
-
-  uint64_t hash_ = 0;
-};
 
 }  // namespace
 
@@ -63,28 +48,53 @@ Status Database::Apply(raft::Index index, std::string_view data, Applied* applie
 
   const bool own = header.origin == origin_;
   if (own) applied->ticket = header.ticket;
-  std::string* const reply = own ? &applied->result.reply : nullptr;
+  Result* const result = own ? &applied->result : nullptr;
+  ReplyWriter writer(header.protocol, own ? &result->reply : nullptr);
   Origin* origin = origins_.Use(header.origin, time_ms_);
   if (origin == nullptr) origin = origins_.Add(header.origin, time_ms_);
   if (header.ticket <= origin->ticket) {
-    ReplyWriter(header.protocol, reply)
-        .Error(
-            "UNCONFIRMED The command was skipped as a duplicate; it may have been executed "
-            "earlier");
+    writer.Error(
+        "UNCONFIRMED The command was skipped as a duplicate; it may have been executed earlier");
     return Status::Ok();
   }
   origin->ticket = header.ticket;
   if (header.session != 0) {
-    ExecuteInSession(index.value(), reply, &applied->result.watched);
+    ExecuteInSession(index.value(), result);
+  } else if (Admit()) {
+    Replies replies = LocalReplies(result);
+    Execute(index.value(), time_ms_, &replies);
   } else {
-    Execute(index.value(), time_ms_, reply, &applied->result.watched);
+    writer.Error(kOutOfMemory);
   }
+  if (memory_limit_ != 0) sessions_.Fit(memory_limit_);
   return Status::Ok();
+}
+
+Result Database::Read(uint64_t time_ms, std::string_view data, size_t room) {
+  Result result;
+  if (const Status status = request_.Decode(data); !status.ok()) {
+    result.error = "ERR " + status.message();
+    return result;
+  }
+  Replies replies = LocalReplies(&result);
+  if (room < replies.limit) {
+    replies.limit = room;
+    replies.excess = Replies::Excess::kDefer;
+  }
+  Execute(0, std::max(time_ms, time_ms_), &replies);
+  if (replies.rest_size == 0) return result;
+  if (request_.header().transaction)
+    return {.reply = {}, .watched = {}, .rest = std::string(data), .rest_size = 1};
+  EncodeHeader(request_.header(), &result.rest);
+  result.rest += replies.rest;
+  result.rest_size = replies.rest_size;
+  return result;
 }
 
 void Database::SetLimits(MemoryLimits limits) {
   memory_limits_ = std::move(limits);
   memory_limit_ = SmallestLimit(memory_limits_);
+  if (memory_limit_ != 0) sessions_.Fit(memory_limit_);
 }
 
 void Database::KeepLimitsOf(std::span<const uint64_t> members) {
@@ -97,43 +107,66 @@ void Database::KeepLimitsOf(std::span<const uint64_t> members) {
   SetLimits(std::move(kept));
 }
 
-uint64_t Database::used_bytes() const { return UsedMemory(); }
-
 uint64_t Database::MostGrowth(std::string_view entry_data, bool* depends_on_state) {
   *depends_on_state = false;
   if (!request_.Decode(entry_data).ok()) return 0;
-  while (request_.size() > 0) {
-    const Command* const command = FindCommand(request_.Take()[0]);
-    if (command != nullptr && MayGrow(*command)) return entry_data.size();
-  }
-  return 0;
-}
-
-bool Database::Tidy() { return false; }
-
-Result Database::Read(uint64_t time_ms, std::string_view data) {
-  Result result;
-  if (const Status status = request_.Decode(data); !status.ok()) {
-    result.error = "ERR " + status.message();
-  } else {
-    // It changes nothing.
-    KeyspaceObserver* const observer = keys_.Observe(nullptr);
-    Execute(0, std::max(time_ms, time_ms_), &result.reply, &result.watched);
-    keys_.Observe(observer);
-    // A transaction is over, also when a watched key has changed and nothing of it was executed.
-    if (!request_.header().transaction) result.rest_size = request_.size();
-    if (result.rest_size > 0) {
-      EncodeHeader(request_.header(), &result.rest);
-      result.rest += request_.rest();
-    }
-  }
-  return result;
-}
-
-void Database::ExecuteInSession(uint64_t index, std::string* reply,
-                                std::vector<WatchedKey>* watched) {
   const RequestHeader& header = request_.header();
-  ReplyWriter writer(header.protocol, reply);
+  const Session* const session = sessions_.Find(header.session);
+  if (session != nullptr && header.sequence <= session->sequence) return 0;
+  if (const std::optional<uint64_t> bytes = MostAdded(&request_)) return *bytes;
+  *depends_on_state = true;
+  request_.Rewind();
+  bool flushes = false;
+  return ForecastGrowth(keys_, std::max(time_ms_, header.time_ms),
+                        std::numeric_limits<uint64_t>::max(), &request_, &flushes);
+}
+
+bool Database::Admit() {
+  if (memory_limit_ == 0) return true;
+  const std::optional<uint64_t> most = MostAdded(&request_);
+  request_.Rewind();
+  if ((most.has_value() && HasRoomFor(*most)) || !IsUnchanged(time_ms_)) return true;
+  bool flushes = false;
+  uint64_t growth = ForecastGrowth(keys_, time_ms_, memory_limit_, &request_, &flushes);
+  request_.Rewind();
+  if (flushes && keys_.HasExpired(time_ms_)) {
+    keys_.Free(time_ms_, std::numeric_limits<size_t>::max());
+    growth = ForecastGrowth(keys_, time_ms_, memory_limit_, &request_, &flushes);
+    request_.Rewind();
+  }
+  return HasRoomFor(growth);
+}
+
+bool Database::HasRoomFor(uint64_t bytes) {
+  // The answer is what it would be without any expired keys, in which the nodes differ.
+  while (bytes > 0 && used_bytes() + bytes > memory_limit_) {
+    if (!keys_.HasExpired(time_ms_)) return false;
+    keys_.Free(time_ms_, 1);
+  }
+  return true;
+}
+
+bool Database::Tidy() {
+  keys_.Free(time_ms_, kMinFreed);
+  keys_.garbage()->Free(kTidiedBytes);
+  return keys_.HasExpired(time_ms_) || !keys_.garbage()->empty();
+}
+
+Database::Replies Database::LocalReplies(Result* result) const {
+  if (result == nullptr) return {};
+  Replies replies = {
+      .text = &result->reply, .watched = &result->watched, .limit = max_reply_bytes_};
+  if (max_memory_ != 0) {
+    const uint64_t limit = std::max(MostRemovedBytes(max_memory_), uint64_t{max_reply_bytes_});
+    replies.limit_for_writes =
+        static_cast<size_t>(std::min<uint64_t>(limit, ReplyWriter::kNoLimit));
+  }
+  return replies;
+}
+
+void Database::ExecuteInSession(uint64_t index, Result* result) {
+  const RequestHeader& header = request_.header();
+  ReplyWriter writer(header.protocol, result == nullptr ? nullptr : &result->reply);
   Session* const session = sessions_.Use(header.session, time_ms_);
   if (session == nullptr) {
     return writer.Error(
@@ -143,219 +176,133 @@ void Database::ExecuteInSession(uint64_t index, std::string* reply,
     return writer.Error("TRYAGAIN Command " + std::to_string(session->sequence + 1) +
                         " of the session must be sent first");
   }
-  const uint64_t age = session->sequence - header.sequence;
+  Replies replies = LocalReplies(result);
   if (header.sequence <= session->sequence) {
-    if (raft::HasBug(raft::Bug::kAppliedTwice)) return Execute(index, time_ms_, reply, watched);
-    if (age >= session->replies.size()) {
-      return writer.Error("OUTDATED The command was executed, but its reply has been discarded");
-    }
-    const Session::Reply& first = session->replies[session->replies.size() - 1 - age];
-    if (reply == nullptr) return;
-    if (first.protocol == header.protocol) {
-      reply->append(first.text);
-    } else if (!Translate(first.text, header.protocol, reply)) {
-      writer.Error("OUTDATED The command was executed, but its stored reply cannot be read");
-    }
+    if (raft::HasBug(raft::Bug::kAppliedTwice)) return Execute(index, time_ms_, &replies);
+    if (result != nullptr) Repeat(*session, &result->reply);
     return;
   }
-  ++session->sequence;
-  Session::Reply& kept = session->replies.emplace_back();
-  kept.protocol = header.protocol;
-  std::string text;
-  Execute(index, time_ms_, &text, watched);
-  // A copy takes no more memory than it needs.
-  kept.text = text;
-  if (reply != nullptr) *reply = std::move(text);
-  session->reply_bytes += kept.text.size();
-  while (session->replies.size() > 1 &&
-         (session->replies.size() > kMaxReplies || session->reply_bytes > kMaxReplyBytes)) {
-    session->reply_bytes -= session->replies.front().text.size();
-    session->replies.pop_front();
+  // A refused command does not use up its number.
+  if (!Admit()) return writer.Error(kOutOfMemory);
+
+  // All nodes build the reply as far as it can be stored. The proposer builds all of it.
+  Result unread;
+  const auto longest =
+      static_cast<size_t>(std::min<uint64_t>(Sessions::LongestReply(memory_limit_), kMaxReplySize));
+  if (result == nullptr) {
+    replies = {&unread.reply, &unread.watched, longest, longest, Replies::Excess::kDropAll};
   }
-  if (session->reply_bytes > kMaxReplyBytes) ForgetLongReplies();
+  replies.limit = std::max(replies.limit, longest);
+  replies.limit_for_writes = std::max(replies.limit_for_writes, longest);
+  if (memory_limit_ == 0) {
+    replies = {replies.text, replies.watched, kMaxReplySize, ReplyWriter::kNoLimit,
+               Replies::Excess::kReplaceStrings};
+  }
+  Execute(index, time_ms_, &replies);
+  if (memory_limit_ == 0 || (!replies.was_cut && replies.text->size() <= longest)) {
+    return sessions_.Store(session, header.protocol, *replies.text);
+  }
+  std::string discarded;
+  AppendError(kDiscarded, &discarded);
+  sessions_.Store(session, header.protocol, discarded);
 }
 
-void Database::ForgetLongReplies() {
-  size_t others = 0;
-  for (auto item = std::next(sessions_.items().rbegin()); item != sessions_.items().rend();
-       ++item) {
-    Session& session = item->value;
-    if (session.reply_bytes <= kMaxReplyBytes) continue;
-    others += session.reply_bytes;
-    if (others <= kMaxLongReplyBytes) continue;
-    others -= session.reply_bytes;
-    session.replies.clear();
-    session.reply_bytes = 0;
-  }
-}
-
-void Database::Execute(uint64_t index, uint64_t now_ms, std::string* reply,
-                       std::vector<WatchedKey>* watched) {
+void Database::Repeat(const Session& session, std::string* reply) const {
   const RequestHeader& header = request_.header();
-  ReplyWriter writer(header.protocol, reply);
-  if (header.transaction) {
-    const auto is_same = [&](const WatchedKey& key) {
-      const Keyspace::Entry* const entry = keys_.Find(key.key, now_ms);
-      return key.version == (entry == nullptr ? 0 : entry->second.version);
-    };
-    if (!std::all_of(header.watched.begin(), header.watched.end(), is_same)) {
-      return writer.NullArray();
-    }
-    writer.Array(request_.size());
+  const uint64_t age = session.sequence - header.sequence;
+  if (age >= session.replies.size()) return AppendError(kDiscarded, reply);
+  const Session::Reply& first =
+      *std::next(session.replies.rbegin(), static_cast<std::ptrdiff_t>(age));
+  if (first.protocol == header.protocol) {
+    reply->append(*first.text);
+  } else if (!Translate(*first.text, header.protocol, reply)) {
+    AppendError("OUTDATED The command was executed, but its stored reply cannot be read", reply);
   }
+}
+
+bool Database::IsUnchanged(uint64_t now_ms) const {
+  const RequestHeader& header = request_.header();
+  const auto is_same = [&](const WatchedKey& key) {
+    const Keyspace::Entry* const entry = keys_.Find(key.key, now_ms);
+    return key.version == (entry == nullptr ? 0 : entry->second.version);
+  };
+  return !header.transaction || std::all_of(header.watched.begin(), header.watched.end(), is_same);
+}
+
+void Database::Execute(uint64_t index, uint64_t now_ms, Replies* replies) {
+  const RequestHeader& header = request_.header();
+  ReplyWriter writer(header.protocol, replies->text);
+  if (!IsUnchanged(now_ms)) return writer.NullArray();
+  if (header.transaction) writer.Array(request_.size());
   Call call;
   call.keys = &keys_;
   call.sessions = &sessions_;
-  call.reply = &writer;
   call.now_ms = now_ms;
   call.index = index;
-  call.watched = watched;
+  call.watched = replies->watched;
   // A session stores its replies, so they must be the same on all nodes.
   call.max_memory = header.session == 0 ? max_memory_ : 0;
-  const size_t max_reply_bytes = header.session == 0 ? max_reply_bytes_ : kMaxReplySize;
+  // A transaction must not lose one of its commands.
+  if (memory_limit_ != 0 && !header.transaction)
+    call.max_popped_bytes = MostRemovedBytes(memory_limit_);
   const bool may_stop = index == 0 && !header.transaction;
   for (size_t i = 0; request_.size() > 0; ++i) {
-    if (may_stop && reply->size() >= kEnoughReplyBytes) break;
+    replies->rest = request_.rest();
+    replies->rest_size = request_.size();
+    if (may_stop && replies->text->size() >= kEnoughReplyBytes) return;
     call.arguments = request_.Take();
-    const Command* const command = FindCommand(call[0]);
-    const bool known = command != nullptr && command->execute != nullptr &&
-                       FitsArity(*command, call.size()) &&
-                       (index != 0 || command->kind != CommandKind::kWrite);
-    if (!known) {
-      writer.Error("ERR '" + std::string(call[0].substr(0, 128)) + "' cannot be executed here");
-      continue;
-    }
-    // A command that only reads is in the log for the sake of its reply.
-    if (reply == nullptr && command->kind != CommandKind::kWrite) continue;
     call.random = index != 0 ? Mix(index, i) : Mix(now_ms, ++reads_);
-    const size_t size_before = reply == nullptr ? 0 : reply->size();
-    writer.set_limit(LeavesStrings(*command) ? max_reply_bytes : std::string::npos);
-    command->execute(call);
-    if (!writer.is_cut()) continue;
-    reply->resize(size_before);
-    writer.Error("ERR the reply is left out, as replies have at most " +
-                 std::to_string(max_reply_bytes) + " bytes together: ask for less at a time");
+    const bool is_whole = ExecuteCommand(&call, *replies);
+    if (!is_whole && replies->excess == Replies::Excess::kDefer) return;
+    const bool drops = replies->excess == Replies::Excess::kDropAll && replies->text != nullptr &&
+                       (!is_whole || replies->text->size() > replies->limit);
+    if (drops) replies->text = nullptr;
+    replies->was_cut |= drops || !is_whole;
   }
+  replies->rest_size = 0;
 }
 
-void Database::WriteHead(StateSink* sink) const {
-  sink->Number(memory_limits_.empty() ? kVersionWithoutLimits : kVersionWithLimits);
-  if (!memory_limits_.empty()) sink->String(EncodeMemoryLimits(memory_limits_));
-  sink->Number(time_ms_);
-  sink->String(node_data_);
-  sink->Number(sessions_.items().size());
-  for (const Sessions::Item& session : sessions_.items()) {
-    sink->Number(session.id);
-    sink->Number(session.used_ms);
-    sink->Number(session.value.sequence);
-    sink->Number(session.value.replies.size());
-    for (const Session::Reply& reply : session.value.replies) {
-      sink->Number(static_cast<uint64_t>(reply.protocol));
-      sink->String(reply.text);
+bool Database::ExecuteCommand(Call* call, const Replies& replies) {
+  ReplyWriter writer(request_.header().protocol, replies.text);
+  const std::string_view name = (*call)[0];
+  const Command* const command = FindCommand(name);
+  const bool writes = command != nullptr && command->kind == CommandKind::kWrite;
+  if (command == nullptr || command->execute == nullptr || !FitsArity(*command, call->size()) ||
+      (writes && call->index == 0)) {
+    writer.Error("ERR '" + std::string(name.substr(0, 128)) + "' cannot be executed here");
+    return true;
+  }
+  // A command that only reads is in the log for the sake of its reply.
+  if (replies.text == nullptr && !writes) return true;
+  if (writes && keys_.MayHoldMore()) {
+    std::optional<uint64_t> bytes = MostAdded(*command, call->arguments);
+    if (!bytes.has_value()) {
+      const Keyspace::Entry* const copied = call->Find((*call)[1]);
+      bytes = copied == nullptr ? 0 : EntryBytes(*copied) + (*call)[2].size();
     }
+    keys_.MakeRoom(*bytes, memory_limit_ != 0 ? memory_limit_ : max_memory_);
   }
-  sink->Number(origins_.items().size());
-  for (const Origins::Item& origin : origins_.items()) {
-    sink->Number(origin.id);
-    sink->Number(origin.used_ms);
-    sink->Number(origin.value.ticket);
+  const size_t size_before = replies.text == nullptr ? 0 : replies.text->size();
+  size_t limit = writes ? replies.limit_for_writes : replies.limit;
+  if (LeavesStrings(*command)) limit = std::min(limit, kMaxReplySize);
+  if (replies.excess == Replies::Excess::kReplaceStrings) {
+    writer.set_limit_for_strings(limit);
+  } else {
+    writer.set_limit(limit);
   }
-}
-
-void Database::Write(StateSink* sink) const {
-  WriteHead(sink);
-  for (const Keyspace::Entry& entry : keys_.table()) {
-    if (!IsExpired(entry.second, time_ms_)) WriteEntry(entry, sink);
-  }
-  sink->Number(static_cast<uint64_t>(ObjectType::kEnd));
-  sink->Flush();
-}
-
-std::unique_ptr<raft::StateSaver> Database::BeginSave(raft::SnapshotWriter* writer) {
-  auto saver = std::make_unique<DatabaseSaver>(&keys_, time_ms_, writer);
-  WriteHead(saver->sink());
-  return saver;
-}
-
-Status Database::Save(raft::SnapshotWriter* writer) {
-  const std::unique_ptr<raft::StateSaver> saver = BeginSave(writer);
-  Status status;
-  for (bool complete = false; status.ok() && !complete;) status = saver->Save(&complete);
-  return status;
-}
-
-uint64_t Database::Hash() const {
-  HashSink sink;
-  Write(&sink);
-  return sink.hash();
-}
-
-Status Database::Restore(raft::SnapshotReader* reader) {
-  Clear();
-  StateSource source(reader);
-  if (source.AtEnd()) return Status::Ok();
-  const uint64_t version = source.Number();
-  if (version > kVersionWithLimits) {
-    source.Fail(Status(StatusCode::kInvalidConfig,
-                       "the snapshot was written by a newer version of raftd; upgrade this node"));
-  }
-  ReadState(version, &source);
-  if (source.status().ok() && !source.AtEnd()) source.Fail(Status(StatusCode::kCorruption));
-  if (!source.status().ok()) Clear();
-  return source.status();
-}
-
-void Database::ReadState(uint64_t format, StateSource* source) {
-  const auto damaged = [source] { source->Fail(Status(StatusCode::kCorruption)); };
-  if (format == kVersionWithLimits) {
-    SetLimits(DecodeMemoryLimits(source->String()).value_or(MemoryLimits()));
-    if (memory_limits_.empty()) return damaged();
-  }
-  time_ms_ = source->Number();
-  if (time_ms_ > kMaxTimeMs) return damaged();
-  node_data_ = source->String();
-  for (uint64_t left = source->Number(); left > 0 && source->status().ok(); --left) {
-    const uint64_t id = source->Number();
-    const uint64_t used_ms = source->Number();
-    Session session;
-    session.sequence = source->Number();
-    for (uint64_t replies = source->Number(); replies > 0 && source->status().ok(); --replies) {
-      const uint64_t protocol = source->Number();
-      if (protocol != 2 && protocol != 3) damaged();
-      session.replies.push_back({static_cast<Protocol>(protocol), source->String()});
-      session.reply_bytes += session.replies.back().text.size();
-    }
-    if (sessions_.Use(id, used_ms) != nullptr) damaged();
-    if (source->status().ok()) *sessions_.Restore(id, used_ms) = std::move(session);
-  }
-  for (uint64_t left = source->Number(); left > 0 && source->status().ok(); --left) {
-    const uint64_t id = source->Number();
-    const uint64_t used_ms = source->Number();
-    const uint64_t ticket = source->Number();
-    if (origins_.Use(id, used_ms) != nullptr) damaged();
-    if (source->status().ok()) origins_.Restore(id, used_ms)->ticket = ticket;
-  }
-  while (const uint64_t type = source->Number()) {
-    if (type > static_cast<uint64_t>(ObjectType::kList)) return damaged();
-    const std::string key = source->String();
-    const uint64_t version = source->Number();
-    const uint64_t expires_ms = source->Number() - 1;
-    Value value = ReadValue(static_cast<ObjectType>(type), source);
-    if (!source->status().ok()) return;
-    Keyspace::Entry* const entry = keys_.Obtain(key, time_ms_);
-    entry->second.value = std::move(value);
-    entry->second.version = version;
-    keys_.Expire(entry, expires_ms);
-  }
-}
-
-void Database::Clear() {
-  time_ms_ = 0;
-  keys_.Clear();
-  sessions_.Clear();
-  origins_.Clear();
-  node_data_.clear();
-  SetLimits({});
+  call->reply = &writer;
+  command->execute(*call);
+  call->reply = nullptr;
+  if (!writer.is_cut()) return true;
+  replies.text->resize(size_before);
+  if (size_before < kEnoughReplyBytes) replies.text->shrink_to_fit();
+  if (replies.excess == Replies::Excess::kDefer) return false;
+  const bool says_executed = writes && replies.excess != Replies::Excess::kReplaceStrings;
+  AppendError(std::string(says_executed ? "ERR the command was executed, but its" : "ERR the") +
+                  " reply is left out, as replies have at most " + std::to_string(limit) +
+                  " bytes together: ask for less at a time",
+              replies.text);
+  return false;
 }
 
 }  // namespace redis

@@ -64,18 +64,21 @@ class Database {
 
   // Executes the commands of a read at the given time, in milliseconds since 1970. Unless they are
   // a transaction, it may leave some out: see Result.
-  Result Read(uint64_t time_ms, std::string_view data);
+  // If `room` is less than the bound for replies, it also leaves out the first command whose reply
+  // does not fit in `room`, and those after it. Of a transaction it then leaves out all, as one.
+  Result Read(uint64_t time_ms, std::string_view data, size_t room = ReplyWriter::kNoLimit);
 
   // What the node keeps in the replicated state for itself, such as the addresses of members. It
   // may change only as entries are applied.
   const std::string& node_data() const { return node_data_; }
   void set_node_data(std::string data) { node_data_ = std::move(data); }
 
-  // The limit that CONFIG GET reports. It is not a part of the state.
+  // The node's own limit, which CONFIG GET reports. The reply to a write may take half of it, or
+  // one string if that is more. It is not a part of the state.
   void set_max_memory(uint64_t bytes) { max_memory_ = bytes; }
 
-  // Bounds the reply to one read or entry, unless a session stores it. A command that takes nothing
-  // away gets an error in place of a longer reply. It is not a part of the state.
+  // Bounds the reply to one read or entry: a command that only reads gets an error in place of a
+  // longer one. It is not a part of the state, and does not affect what sessions store.
   void set_max_reply_bytes(size_t bytes) { max_reply_bytes_ = std::min(bytes, kMaxReplySize); }
 
   // The table that an entry from EncodeMemoryLimits has set. Apply gives no ticket for that entry.
@@ -85,12 +88,14 @@ class Database {
   // To be called at each membership change, with all members. Drops the limits of other nodes. If a
   // member is not in the table, it clears the table: that node may be unable to read one.
   void KeepLimitsOf(std::span<const uint64_t> members);
-  // The size of the state, by a formula that gives the same on all nodes.
-  uint64_t used_bytes() const;
+  // The size of the keys and sessions, by a formula that gives the same on all nodes. It includes
+  // expired keys until they are freed, which happens before any command is refused.
+  uint64_t used_bytes() const { return keys_.bytes() + sessions_.bytes(); }
   // An upper bound of what the entry would add to used_bytes() if it were applied now; 0 if it
-  // cannot add anything. *depends_on_state: whether entries before it could raise that bound.
+  // cannot add anything. A reply that a session stores does not count. *depends_on_state: whether
+  // entries before it could raise that bound.
   uint64_t MostGrowth(std::string_view entry_data, bool* depends_on_state);
-  // Frees a little of what has been deleted. True if more is left.
+  // Frees a little of what has been deleted or has expired. True if more is left.
   bool Tidy();
 
   // Writes the state, piece by piece.
@@ -116,13 +121,47 @@ class Database {
   bool HasExpired(uint64_t time_ms) const { return keys_.HasExpired(time_ms); }
 
  private:
-  // Executes the commands of request_ and appends the replies, unless `reply` is null.
-  void Execute(uint64_t index, uint64_t now_ms, std::string* reply,
-               std::vector<WatchedKey>* watched);
-  // Executes request_ within its session.
-  void ExecuteInSession(uint64_t index, std::string* reply, std::vector<WatchedKey>* watched);
-  // Makes room for the long reply that the session used last has kept.
-  void ForgetLongReplies();
+  // Where the replies to a request go, and how long they may be together.
+  struct Replies {
+    // Null if nobody will read them.
+    std::string* text = nullptr;
+    std::vector<WatchedKey>* watched = nullptr;
+    // For reads, and for writes, whose replies cannot be asked for again.
+    size_t limit = ReplyWriter::kNoLimit;
+    size_t limit_for_writes = ReplyWriter::kNoLimit;
+    // What happens to a reply that is too long.
+    enum class Excess {
+      // An error replaces it.
+      kReplace,
+      // The same, by the rules of 0.4.0, which are a part of what a session stores without a limit.
+      kReplaceStrings,
+      // All replies are dropped, but the commands go on.
+      kDropAll,
+      // Its command and those after it are left for later.
+      kDefer,
+    } excess = Excess::kReplace;
+    bool was_cut = false;
+    // The commands that were left for later, and how many they are.
+    std::string_view rest = {};
+    size_t rest_size = 0;
+  };
+
+  // The bounds for replies that only this node builds.
+  Replies LocalReplies(Result* result) const;
+  // Whether the watched keys of request_ have not changed.
+  bool IsUnchanged(uint64_t now_ms) const;
+  // Whether request_ may be executed under the memory limit.
+  bool Admit();
+  // Whether the state may grow by so much. Frees expired keys as needed.
+  bool HasRoomFor(uint64_t bytes);
+  // Executes the commands of request_; `index` is 0 for a read.
+  void Execute(uint64_t index, uint64_t now_ms, Replies* replies);
+  // Executes one of them. False if its reply was cut.
+  bool ExecuteCommand(Call* call, const Replies& replies);
+  // Executes request_ within its session. `result` is null if nobody will read it.
+  void ExecuteInSession(uint64_t index, Result* result);
+  // Answers a command that the session has executed before.
+  void Repeat(const Session& session, std::string* reply) const;
   // Writes all but the keys.
   void WriteHead(StateSink* sink) const;
   void ReadState(uint64_t format, StateSource* source);
@@ -136,7 +175,7 @@ class Database {
   uint64_t memory_limit_ = 0;
   uint64_t time_ms_ = 0;
   Keyspace keys_;
-  Sessions sessions_{kMaxSessions, kSessionTimeoutMs};
+  Sessions sessions_;
   // Time says nothing about them: one clock that is ahead would have all forgotten, and entries
   // that are in the log twice applied again.
   Origins origins_{kMaxOrigins, kNever};

@@ -1,15 +1,23 @@
-// DatabaseSaver: writes the keys as they were when it was made, in parts, while entries go on
-// changing them. A key that is about to change before its turn has come is written at that moment;
-// so no more than a piece is in memory twice, and the keys in a snapshot are in no order.
+// DatabaseSaver: writes the state as it was when the saver was made, in parts, while entries go on
+// changing it. A key that is about to change before its turn is copied if it is small, and frozen
+// otherwise (see FrozenKey). It is written before the others, so the keys in a snapshot are in no
+// order.
+//
+// What is deleted meanwhile stays in memory until it is written. If that becomes too much, each
+// command writes a few times as many bytes as it allocates.
 #ifndef RAFT_WASM_REDIS_DATABASE_SAVER_H_
 #define RAFT_WASM_REDIS_DATABASE_SAVER_H_
 
 #include <cstdint>
+#include <deque>
+#include <memory>
+#include <string>
 #include <string_view>
-#include <unordered_set>
+#include <unordered_map>
 
 #include "raft-storage/snapshot_file.h"
 #include "raft-storage/state_saver.h"
+#include "raft-wasm/redis/frozen_key.h"
 #include "raft-wasm/redis/keyspace.h"
 #include "raft-wasm/redis/snapshot.h"
 
@@ -22,7 +30,7 @@ class DatabaseSaver : public raft::StateSaver, private KeyspaceObserver {
   ~DatabaseSaver() override;
 
   // Takes what comes before the keys, before the first part is written.
-  StateSink* sink() { return &sink_; }
+  StateSink* head() { return &backlog_; }
   raft::Status Save(bool* complete) override;
 
  private:
@@ -31,7 +39,6 @@ class DatabaseSaver : public raft::StateSaver, private KeyspaceObserver {
     explicit Sink(raft::SnapshotWriter* writer) : writer_(writer) {}
     // The writer's first error. Nothing is written after it.
     const raft::Status& status() const { return status_; }
-    uint64_t size() const { return writer_->size(); }
 
    private:
     void Take(std::string_view piece) override {
@@ -42,24 +49,60 @@ class DatabaseSaver : public raft::StateSaver, private KeyspaceObserver {
     raft::Status status_;
   };
 
-  void BeforeChange(const Keyspace::Entry& entry) override;
-  void Added(const Keyspace::Entry& entry) override;
-  void Cleared(Table<Object> table) override;
-  // Whether the turn of the entry, or of its place, is still to come.
-  bool IsAhead(const Keyspace::Entry& entry) const;
-  void Write(const Keyspace::Entry& entry);
+  // Keeps what it is given for later. It shares the long replies of sessions with the database.
+  class Backlog : public StateSink {
+   public:
+    void SharedString(const std::shared_ptr<const std::string>& text) override;
+    // Writes the next part. True if nothing is left.
+    bool Write(PartWriter* part);
+    uint64_t bytes() const { return size() + shared_bytes_ - written_bytes_; }
 
-  // Null once the keys are gone from there.
-  Keyspace* keys_;
+   private:
+    void Take(std::string_view piece) override;
+
+    std::deque<std::shared_ptr<const std::string>> pieces_;
+    uint64_t shared_bytes_ = 0;
+    uint64_t written_bytes_ = 0;
+  };
+
+  void BeforeChange(const KeyEntry& entry) override;
+  FrozenKey* FindReader(const KeyEntry& entry) override;
+  void Moved(const KeyEntry& from, const KeyEntry& to) override;
+  void OfferValue(KeyEntry* entry) override;
+  void BeforeErase(const KeyEntry& entry) override;
+  void OfferKeys(Table<Object>* keys, uint64_t bytes) override;
+  void MakeRoom(uint64_t bytes, uint64_t limit) override;
+
+  void WritePart(uint64_t bytes);
+  // Writes, freezes or skips the key whose turn it is.
+  void TakeTurn();
+  void Freeze(const KeyEntry& entry);
+  // Whether the key has yet to be written or frozen.
+  bool Needs(const KeyEntry& entry) const {
+    return entry.second.epoch != epoch_ && !IsExpired(entry.second, now_ms_);
+  }
+
+  Keyspace* const keys_;
   const uint64_t now_ms_;
+  const uint64_t initial_bytes_;
+  const Epoch epoch_;
+  Sink sink_;
+  PartWriter part_{&sink_};
+  // What comes before the keys, and the copies of small keys.
+  Backlog backlog_;
+  Retained retained_;
   // The keys that the database has given up, to be written all the same.
   Table<Object> given_up_;
+  // The database's table, or given_up_.
   const Table<Object>* table_;
   // Whose turn it is.
   Table<Object>::const_iterator next_;
-  // Those whose turn is to come and that are not to be written then: they have been, or are new.
-  std::unordered_set<const Keyspace::Entry*> done_;
-  Sink sink_;
+  std::deque<FrozenKey> frozen_;
+  // Whether the first of them is partly written, so that nothing else can be.
+  bool is_within_key_ = false;
+  // Those of them that read a live value, by the key that has it.
+  std::unordered_map<const KeyEntry*, FrozenKey*> readers_;
+  bool complete_ = false;
 };
 
 }  // namespace redis

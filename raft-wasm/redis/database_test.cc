@@ -13,12 +13,15 @@
 #include "raft-storage/testing/simulated_disk.h"
 #include "raft-wasm/redis/call.h"
 #include "raft-wasm/redis/testing/lone_node.h"
+#include "raft-wasm/redis/testing/snapshots.h"
 #include "tests/support/seeds.h"
 
 namespace redis {
 namespace {
 
 using testing::LoneNode;
+using testing::RestoreFrom;
+using testing::StateOf;
 
 std::string Hexadecimal(std::string_view bytes) {
   std::string text;
@@ -28,39 +31,6 @@ std::string Hexadecimal(std::string_view bytes) {
     }
   }
   return text;
-}
-
-class TextSink : public StateSink {
- public:
-  std::string text;
-
- private:
-  void Take(std::string_view piece) override { text.append(piece); }
-};
-
-// Restores a database from a snapshot that `fill` writes.
-template <typename Fill>
-raft::Status RestoreFrom(const Fill& fill, Database* to) {
-  raft::SimulatedDisk disk;
-  const raft::Index index(5);
-  std::unique_ptr<raft::DataDirectory> directory;
-  std::unique_ptr<raft::SnapshotWriter> writer;
-  std::unique_ptr<raft::SnapshotReader> reader;
-  raft::Status status = raft::DataDirectory::Open(&disk, "data", &directory);
-  if (status.ok()) {
-    status =
-        raft::SnapshotWriter::Create(directory.get(), {}, {{raft::Term(1), index}, {}}, &writer);
-  }
-  if (status.ok()) status = fill(writer.get());
-  if (status.ok()) status = writer->Finish();
-  if (status.ok()) status = raft::SnapshotReader::Open(&disk, "data", index, &reader);
-  return status.ok() ? to->Restore(reader.get()) : status;
-}
-
-std::string StateOf(const Database& database) {
-  TextSink sink;
-  database.Write(&sink);
-  return std::move(sink.text);
 }
 
 TEST(Database, KeysExpireByTheTimeOfEntriesAndReads) {

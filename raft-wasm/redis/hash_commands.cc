@@ -8,23 +8,15 @@
 namespace redis {
 namespace {
 
-std::string* FindField(Fields* fields, std::string_view field) {
-  if (fields == nullptr) return nullptr;
-  const auto found = fields->find(PlacedView(field));
-  return found == fields->end() ? nullptr : &found->second;
-}
-
 // Sets all fields that the command names. Returns how many were not there; nothing if the key has
 // another type, which has been answered.
 std::optional<int64_t> SetFields(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return std::nullopt;
-  fields = call.Obtain<Fields>(call[1]);
+  Keyspace::Entry* const entry = call.Obtain<Fields>(call[1]);
   int64_t added = 0;
   for (size_t i = 2; i < call.size(); i += 2) {
-    const auto [entry, is_new] =
-        fields->insert_or_assign(Placed(PlacedView(call[i])), std::string(call[i + 1]));
-    added += is_new ? 1 : 0;
+    added += call.keys->SetField(entry, call[i], call[i + 1]) ? 1 : 0;
   }
   return added;
 }
@@ -44,7 +36,7 @@ void HMSet(const Call& call) {
 }
 
 void HSetNx(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   const bool absent = FindField(fields, call[2]) == nullptr;
   if (absent) SetFields(call);
@@ -52,66 +44,64 @@ void HSetNx(const Call& call) {
 }
 
 void HGet(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (call.Get(call[1], &fields)) call.ReplyWith(FindField(fields, call[2]));
 }
 
 void HMGet(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   call.reply->Array(call.size() - 2);
   for (size_t i = 2; i < call.size(); ++i) call.ReplyWith(FindField(fields, call[i]));
 }
 
 void HDel(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   size_t removed = 0;
+  Keyspace::Entry* entry = nullptr;
   for (size_t i = 2; i < call.size() && fields != nullptr; ++i) {
     const auto found = fields->find(PlacedView(call[i]));
     if (found == fields->end()) continue;
-    fields->erase(found);
+    if (entry == nullptr) entry = call.Change(call[1]);
+    call.keys->EraseField(entry, found);
     ++removed;
   }
-  if (removed > 0) {
-    Keyspace::Entry* const entry = call.Find(call[1]);
-    call.Change(entry);
-    if (fields->empty()) call.keys->Remove(entry);
-  }
+  if (entry != nullptr && fields->empty()) call.keys->Remove(entry);
   call.reply->Size(removed);
 }
 
 void HExists(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   call.reply->Integer(FindField(fields, call[2]) == nullptr ? 0 : 1);
 }
 
 void HLen(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (call.Get(call[1], &fields)) call.reply->Size(fields == nullptr ? 0 : fields->size());
 }
 
 void HStrLen(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   const std::string* const value = FindField(fields, call[2]);
   call.reply->Size(value == nullptr ? 0 : value->size());
 }
 
 void HGetAll(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   if (fields == nullptr) return call.reply->Map(0);
   call.reply->Map(fields->size());
   for (const auto& [field, value] : *fields) {
     call.reply->BulkString(field.text);
-    call.reply->BulkString(value);
+    call.reply->BulkString(value.text);
   }
 }
 
 void HKeys(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   if (fields == nullptr) return call.reply->Array(0);
   call.reply->Array(fields->size());
@@ -119,22 +109,21 @@ void HKeys(const Call& call) {
 }
 
 void HVals(const Call& call) {
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   if (fields == nullptr) return call.reply->Array(0);
   call.reply->Array(fields->size());
-  for (const auto& [field, value] : *fields) call.reply->BulkString(value);
+  for (const auto& [field, value] : *fields) call.reply->BulkString(value.text);
 }
 
-void SetField(const Call& call, std::string value) {
-  Fields* const fields = call.Obtain<Fields>(call[1]);
-  fields->insert_or_assign(Placed(PlacedView(call[2])), std::move(value));
+void SetField(const Call& call, std::string_view value) {
+  call.keys->SetField(call.Obtain<Fields>(call[1]), call[2], value);
 }
 
 void HIncrBy(const Call& call) {
   const std::optional<int64_t> increment = call.Integer(3);
   if (!increment.has_value()) return;
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   const std::string* const value = FindField(fields, call[2]);
   const std::optional<int64_t> present = value == nullptr ? 0 : ParseInteger(*value);
@@ -148,7 +137,7 @@ void HIncrBy(const Call& call) {
 void HIncrByFloat(const Call& call) {
   if (IsInfinity(call[3])) return call.reply->Error("ERR value is NaN or Infinity");
   if (!AddDecimals("0", call[3]).has_value()) return call.reply->Error(kNotAFloat);
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   const std::string* const value = FindField(fields, call[2]);
   const std::string_view present = value == nullptr ? "0" : std::string_view(*value);
@@ -162,7 +151,7 @@ void HIncrByFloat(const Call& call) {
 void HScan(const Call& call) {
   ScanOptions options;
   if (!options.ReadCursor(call, 2)) return;
-  Fields* fields;
+  const Fields* fields;
   if (!call.Get(call[1], &fields)) return;
   std::vector<const Fields::value_type*> page;
   uint64_t next = 0;
@@ -179,7 +168,7 @@ void HScan(const Call& call) {
   call.reply->Array(2 * page.size());
   for (const Fields::value_type* const field : page) {
     call.reply->BulkString(field->first.text);
-    call.reply->BulkString(field->second);
+    call.reply->BulkString(field->second.text);
   }
 }
 

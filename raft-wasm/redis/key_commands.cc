@@ -18,7 +18,7 @@ std::string_view TypeName(const Object& object) {
 void Del(const Call& call) {
   int64_t removed = 0;
   for (const std::string_view key : call.arguments.subspan(1)) {
-    Keyspace::Entry* const entry = call.Find(key);
+    const Keyspace::Entry* const entry = call.Find(key);
     if (entry == nullptr) continue;
     call.keys->Remove(entry);
     ++removed;
@@ -72,18 +72,17 @@ void ExpireAfter(const Call& call, uint64_t since_ms, int64_t unit_ms) {
   }
   // All moments before 1970 are equally past.
   const auto expires_ms = static_cast<uint64_t>(std::max<int64_t>(*value * unit_ms + since, 0));
-  Keyspace::Entry* const entry = call.Find(call[1]);
+  const Keyspace::Entry* const entry = call.Find(call[1]);
   if (entry == nullptr) return call.reply->Integer(0);
   // A key that does not expire counts as one that does so last.
   const uint64_t present_ms = entry->second.expires_ms;
   const bool refused = (nx && present_ms != kNever) || (xx && present_ms == kNever) ||
                        (gt && expires_ms <= present_ms) || (lt && expires_ms >= present_ms);
   if (refused) return call.reply->Integer(0);
-  call.Change(entry);
   if (expires_ms <= call.now_ms) {
     call.keys->Remove(entry);
   } else {
-    call.keys->Expire(entry, expires_ms);
+    call.keys->Expire(call.Change(entry), expires_ms);
   }
   call.reply->Integer(1);
 }
@@ -108,32 +107,27 @@ void ExpireTime(const Call& call) { ReplyWithExpiry(call, 0, 1000); }
 void PExpireTime(const Call& call) { ReplyWithExpiry(call, 0, 1); }
 
 void Persist(const Call& call) {
-  Keyspace::Entry* const entry = call.Find(call[1]);
+  const Keyspace::Entry* const entry = call.Find(call[1]);
   const bool expires = entry != nullptr && entry->second.expires_ms != kNever;
-  if (expires) {
-    call.keys->Expire(entry, kNever);
-    call.Change(entry);
-  }
+  if (expires) call.keys->Expire(call.Change(entry), kNever);
   call.reply->Integer(expires ? 1 : 0);
 }
 
 // Gives the object under one key to another; the first key must be there.
-void Move(const Call& call, Keyspace::Entry* from, std::string_view to) {
-  const uint64_t expires_ms = from->second.expires_ms;
-  Value value = std::move(from->second.value);
-  call.keys->Remove(from);
-  call.Set(to, std::move(value), expires_ms);
+void Move(const Call& call, const Keyspace::Entry* from, std::string_view to) {
+  Keyspace::Entry* const source = call.Change(from);
+  call.keys->Rename(source, call.Change(to));
 }
 
 void Rename(const Call& call) {
-  Keyspace::Entry* const entry = call.Find(call[1]);
+  const Keyspace::Entry* const entry = call.Find(call[1]);
   if (entry == nullptr) return call.reply->Error("ERR no such key");
   if (call[1] != call[2]) Move(call, entry, call[2]);
   call.reply->Ok();
 }
 
 void RenameNx(const Call& call) {
-  Keyspace::Entry* const entry = call.Find(call[1]);
+  const Keyspace::Entry* const entry = call.Find(call[1]);
   if (entry == nullptr) return call.reply->Error("ERR no such key");
   const bool free = call.Find(call[2]) == nullptr;
   if (free) Move(call, entry, call[2]);
@@ -163,9 +157,7 @@ void Copy(const Call& call) {
 void DbSize(const Call& call) { call.reply->Size(call.keys->Count(call.now_ms)); }
 
 void Flush(const Call& call) {
-  if (call.size() > 2 || (call.size() == 2 && !call.Is(1, "SYNC") && !call.Is(1, "ASYNC"))) {
-    return call.reply->Error(kSyntaxError);
-  }
+  if (!IsValidFlush(call.arguments)) return call.reply->Error(kSyntaxError);
   call.keys->Clear();
   call.reply->Ok();
 }
@@ -266,6 +258,12 @@ constexpr Command kKeyCommands[] = {
 };
 
 }  // namespace
+
+bool IsValidFlush(std::span<const std::string_view> arguments) {
+  return arguments.size() == 1 ||
+         (arguments.size() == 2 &&
+          (EqualIgnoringCase(arguments[1], "SYNC") || EqualIgnoringCase(arguments[1], "ASYNC")));
+}
 
 std::span<const Command> KeyCommands() { return kKeyCommands; }
 

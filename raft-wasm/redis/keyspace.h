@@ -1,4 +1,5 @@
-// Keyspace: the keys, their values, and when they expire.
+// Keyspace: the keys, their values, and when they expire. All changes go through it, so that it can
+// count their bytes and keep for a snapshot what they would destroy.
 //
 // A key that has expired is there for nobody any more; its memory is freed when entries are
 // applied. "Expired" depends on the time that each operation is given, so that a read may be later
@@ -11,119 +12,114 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <functional>
-#include <list>
-#include <map>
-#include <memory>
-#include <set>
 #include <string>
 #include <string_view>
-#include <utility>
-#include <variant>
+
+#include "raft-wasm/redis/expiries.h"
+#include "raft-wasm/redis/garbage.h"
+#include "raft-wasm/redis/value.h"
 
 namespace redis {
 
-// The place of a text in the order: a number of 52 bits, which every client can hold.
-uint64_t PlaceOf(std::string_view text);
+class FrozenKey;
 
-struct PlacedView {
-  PlacedView(std::string_view key) : place(PlaceOf(key)), text(key) {}  // NOLINT: a conversion
-  PlacedView(uint64_t key_place, std::string_view key) : place(key_place), text(key) {}
-  uint64_t place;
-  std::string_view text;
-};
-
-struct Placed {
-  explicit Placed(const PlacedView& view) : place(view.place), text(view.text) {}
-  operator PlacedView() const { return {place, text}; }  // NOLINT: a conversion
-  uint64_t place;
-  std::string text;
-};
-
-struct ComparePlaces {
-  using is_transparent = void;
-  bool operator()(const PlacedView& a, const PlacedView& b) const {
-    return a.place != b.place ? a.place < b.place : a.text < b.text;
-  }
-};
-
-template <typename Value>
-using Table = std::map<Placed, Value, ComparePlaces>;
-
-using Fields = Table<std::string>;
-using List = std::list<std::string>;
-// Hashes and lists are never empty.
-using Value = std::variant<std::string, std::unique_ptr<Fields>, std::unique_ptr<List>>;
-
-Value CopyValue(const Value& value);
-
-inline constexpr uint64_t kNever = ~uint64_t{0};
-
-struct Object {
-  Value value;
-  // The first millisecond at which the key is not there any more.
-  uint64_t expires_ms = kNever;
-  // The index of the entry that changed the key last.
-  uint64_t version = 0;
-};
-
-// Who wants to know the keys as they were.
+// The saver of a snapshot, which needs the keys as they were.
 class KeyspaceObserver {
  public:
   virtual ~KeyspaceObserver() = default;
-  // The entry may be changed or removed.
-  virtual void BeforeChange(const Table<Object>::value_type& entry) = 0;
-  virtual void Added(const Table<Object>::value_type& entry) = 0;
-  // All keys are removed, and these were they. After that the observer is told nothing more.
-  virtual void Cleared(Table<Object> table) = 0;
+  // A key of an earlier epoch is about to change.
+  virtual void BeforeChange(const KeyEntry& entry) = 0;
+  // What still reads the key's value, or null.
+  virtual FrozenKey* FindReader(const KeyEntry& entry) = 0;
+  // The value of `from` is now that of `to`.
+  virtual void Moved(const KeyEntry& from, const KeyEntry& to) = 0;
+  // The key loses its value. The observer takes it, if it needs it.
+  virtual void OfferValue(KeyEntry* entry) = 0;
+  virtual void BeforeErase(const KeyEntry& entry) = 0;
+  // All keys are removed. The observer takes them, if it needs them.
+  virtual void OfferKeys(Table<Object>* keys, uint64_t bytes) = 0;
+  // See Keyspace::MakeRoom.
+  virtual void MakeRoom(uint64_t bytes, uint64_t limit) = 0;
 };
 
 class Keyspace {
  public:
   // A key and its object. Valid until the key is removed.
-  using Entry = Table<Object>::value_type;
+  using Entry = KeyEntry;
 
   Keyspace() = default;
   Keyspace(const Keyspace&) = delete;
   Keyspace& operator=(const Keyspace&) = delete;
 
   // The key's entry, or null.
-  Entry* Find(std::string_view key, uint64_t now_ms);
-  // The key's entry, made if there is none. It is then without value, which the caller has to set.
-  Entry* Obtain(std::string_view key, uint64_t now_ms);
+  const Entry* Find(std::string_view key, uint64_t now_ms) const;
+
+  // These two begin a change by the log entry `version`. Their result is for the methods below.
+  Entry* Change(const Entry* entry, uint64_t version);
+  // A key that is not there is made, with an empty string.
+  Entry* Obtain(std::string_view key, uint64_t now_ms, uint64_t version);
+
+  void SetValue(Entry* entry, Value value);
   // Says when a key expires.
-  void Expire(Entry* entry, uint64_t expires_ms);
-  void Remove(Entry* entry);
+  void Expire(Entry* entry, uint64_t expires_ms) { expiries_.Set(entry, expires_ms); }
+  // Gives the value and the expiry to another key, and removes `from`.
+  void Rename(Entry* from, Entry* to);
+  // Writes over a part of a string, which is padded with zeros as needed.
+  void Overwrite(Entry* entry, size_t offset, std::string_view part);
+  // True if the field is new.
+  bool SetField(Entry* entry, std::string_view name, std::string_view value);
+  void EraseField(Entry* entry, Fields::const_iterator field);
+  void InsertElement(Entry* entry, List::const_iterator before, std::string text);
+  void EraseElements(Entry* entry, List::const_iterator first, List::const_iterator last);
+  // Erases the element, and returns its text.
+  std::string TakeElement(Entry* entry, List::const_iterator element);
+
+  void Remove(const Entry* entry);
   void Clear();
+  // Adds a key from a snapshot. It is fastest if `previous`, the result of the last call or
+  // table().end(), comes just before the key.
+  Table<Object>::const_iterator Restore(Table<Object>::const_iterator previous,
+                                        std::string_view key, Object object);
 
   // How many keys there are.
-  size_t Count(uint64_t now_ms) const { return table_.size() - CountExpired(now_ms); }
+  size_t Count(uint64_t now_ms) const { return table_.size() - expiries_.CountExpired(now_ms); }
   // How many of them expire.
-  size_t CountExpiring(uint64_t now_ms) const { return expiries_.size() - CountExpired(now_ms); }
-  bool HasExpired(uint64_t now_ms) const {
-    return !expiries_.empty() && expiries_.begin()->first <= now_ms;
+  size_t CountExpiring(uint64_t now_ms) const {
+    return expiries_.size() - expiries_.CountExpired(now_ms);
   }
-  // Frees up to `limit` expired keys.
+  bool HasExpired(uint64_t now_ms) const { return expiries_.FindExpired(now_ms) != nullptr; }
+  // Frees up to `limit` expired keys. Nodes differ in which these are.
   void Free(uint64_t now_ms, size_t limit);
   // All keys from a place on. Some may have expired.
-  Table<Object>& table() { return table_; }
   const Table<Object>& table() const { return table_; }
+  // What the keys of table() count for.
+  uint64_t bytes() const { return bytes_; }
 
-  // Borrowed; null for none. Returns the one before.
-  KeyspaceObserver* Observe(KeyspaceObserver* observer) {
-    return std::exchange(observer_, observer);
-  }
+  // Whether deleted data or a snapshot may hold memory besides bytes().
+  bool MayHoldMore() const { return observer_ != nullptr || !garbage_.empty(); }
+  // Releases such memory in proportion to the `bytes` that a command is about to allocate, so that
+  // all memory together stays near `limit` (0: none).
+  void MakeRoom(uint64_t bytes, uint64_t limit);
+  Garbage* garbage() { return &garbage_; }
+
+  // Begins an epoch, and returns it. The observer is borrowed, and there can be only one.
+  Epoch Observe(KeyspaceObserver* observer);
+  void StopObserving() { observer_ = nullptr; }
 
  private:
-  size_t CountExpired(uint64_t now_ms) const;
+  FrozenKey* FindReader(const Entry& entry) const {
+    return observer_ == nullptr ? nullptr : observer_->FindReader(entry);
+  }
+  // Leaves the key with an empty string.
+  void DropValue(Entry* entry);
 
   Table<Object> table_;
-  // The keys that expire, soonest first.
-  std::set<std::pair<uint64_t, Entry*>> expiries_;
+  uint64_t bytes_ = 0;
+  Expiries expiries_;
+  Garbage garbage_;
   KeyspaceObserver* observer_ = nullptr;
+  Epoch epoch_ = 0;
 };
-
-inline bool IsExpired(const Object& object, uint64_t now_ms) { return object.expires_ms <= now_ms; }
 
 }  // namespace redis
 

@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <iterator>
 #include <limits>
+#include <string>
+#include <utility>
 
 #include "raft-wasm/redis/command.h"
 
@@ -11,35 +13,41 @@ namespace {
 constexpr std::string_view kNoSuchKey = "ERR no such key";
 constexpr std::string_view kOutOfRange = "ERR value is out of range, must be positive";
 
-// The element at a place from 0 to the size, found from the nearer end.
-List::iterator At(List* list, size_t i) {
-  return i <= list->size() / 2
-             ? std::next(list->begin(), static_cast<std::ptrdiff_t>(i))
-             : std::prev(list->end(), static_cast<std::ptrdiff_t>(list->size() - i));
+// Ends a change of a list. If it is empty the key goes.
+void RemoveIfEmpty(const Call& call, const Keyspace::Entry* entry) {
+  if (As<List>(entry->second.value)->empty()) call.keys->Remove(entry);
 }
 
-// The list has changed. If it is empty the key goes.
-void Changed(const Call& call, std::string_view key, const List& list) {
-  Keyspace::Entry* const entry = call.Find(key);
-  call.Change(entry);
-  if (list.empty()) call.keys->Remove(entry);
+void PushElement(const Call& call, Keyspace::Entry* entry, bool left, std::string text) {
+  const List* const list = As<List>(entry->second.value);
+  call.keys->InsertElement(entry, left ? list->begin() : list->end(), std::move(text));
 }
 
 void Push(const Call& call, bool left, bool only_if_present) {
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr && only_if_present) return call.reply->Integer(0);
-  list = call.Obtain<List>(call[1]);
+  Keyspace::Entry* const entry = call.Obtain<List>(call[1]);
   for (const std::string_view element : call.arguments.subspan(2)) {
-    list->emplace(left ? list->begin() : list->end(), element);
+    PushElement(call, entry, left, std::string(element));
   }
-  call.reply->Size(list->size());
+  call.reply->Size(As<List>(entry->second.value)->size());
 }
 
 void LPush(const Call& call) { Push(call, true, false); }
 void RPush(const Call& call) { Push(call, false, false); }
 void LPushX(const Call& call) { Push(call, true, true); }
 void RPushX(const Call& call) { Push(call, false, true); }
+
+// A bound of the reply that has the first or last `count` elements.
+uint64_t MostReplyBytes(const List& list, bool first, size_t count) {
+  constexpr uint64_t kFramingBytes = 13;
+  uint64_t bytes = kFramingBytes;
+  auto next = first ? list.begin() : list.end();
+  for (size_t i = 0; i < count; ++i)
+    bytes += kFramingBytes + (first ? next++ : --next)->text.size();
+  return bytes;
+}
 
 void Pop(const Call& call, bool left) {
   if (call.size() > 3) {
@@ -53,24 +61,35 @@ void Pop(const Call& call, bool left) {
     if (!value.has_value() || *value < 0) return call.reply->Error(kOutOfRange);
     count = *value;
   }
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr) return counted ? call.reply->NullArray() : call.reply->Null();
   const size_t taken = std::min<uint64_t>(static_cast<uint64_t>(count), list->size());
+  if (taken > 1) {
+    const uint64_t bytes = MostReplyBytes(*list, left, taken);
+    if (call.max_popped_bytes != 0 && bytes > call.max_popped_bytes) {
+      return call.reply->Error("ERR nothing was removed, as the reply would be longer than " +
+                               std::to_string(call.max_popped_bytes) +
+                               " bytes: ask for fewer elements at a time");
+    }
+    call.reply->Expect(bytes);
+  }
   if (counted) call.reply->Array(taken);
+  if (taken == 0) return;
+  Keyspace::Entry* const entry = call.Change(call[1]);
   for (size_t i = 0; i < taken; ++i) {
     const auto element = left ? list->begin() : std::prev(list->end());
-    call.reply->BulkString(*element);
-    list->erase(element);
+    call.reply->BulkString(element->text);
+    call.keys->EraseElements(entry, element, std::next(element));
   }
-  if (taken > 0) Changed(call, call[1], *list);
+  RemoveIfEmpty(call, entry);
 }
 
 void LPop(const Call& call) { Pop(call, true); }
 void RPop(const Call& call) { Pop(call, false); }
 
 void LLen(const Call& call) {
-  List* list;
+  const List* list;
   if (call.Get(call[1], &list)) call.reply->Size(list == nullptr ? 0 : list->size());
 }
 
@@ -93,13 +112,13 @@ void LRange(const Call& call) {
   if (!first.has_value()) return;
   const std::optional<int64_t> last = call.Integer(3);
   if (!last.has_value()) return;
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr) return call.reply->Array(0);
   const Range range = Clip(*first, *last, list->size());
   call.reply->Array(range.end - range.begin);
-  auto element = At(list, range.begin);
-  for (size_t i = range.begin; i < range.end; ++i) call.reply->BulkString(*element++);
+  auto element = ElementAt(*list, range.begin);
+  for (size_t i = range.begin; i < range.end; ++i) call.reply->BulkString((element++)->text);
 }
 
 void LTrim(const Call& call) {
@@ -107,65 +126,62 @@ void LTrim(const Call& call) {
   if (!first.has_value()) return;
   const std::optional<int64_t> last = call.Integer(3);
   if (!last.has_value()) return;
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list != nullptr) {
     const Range range = Clip(*first, *last, list->size());
-    list->erase(At(list, range.end), list->end());
-    list->erase(list->begin(), At(list, range.begin));
-    Changed(call, call[1], *list);
+    Keyspace::Entry* const entry = call.Change(call[1]);
+    call.keys->EraseElements(entry, ElementAt(*list, range.end), list->end());
+    call.keys->EraseElements(entry, list->begin(), ElementAt(*list, range.begin));
+    RemoveIfEmpty(call, entry);
   }
   call.reply->Ok();
 }
 
-// The element that an index means, counted from the end if negative; the end if there is none.
-List::iterator Find(List* list, int64_t index) {
-  const auto size = static_cast<int64_t>(list->size());
-  if (index < 0) index += size;
-  return index < 0 || index >= size ? list->end() : At(list, static_cast<size_t>(index));
-}
-
 void LIndex(const Call& call) {
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr) return call.reply->Null();
   const std::optional<int64_t> index = call.Integer(2);
   if (!index.has_value()) return;
-  const auto element = Find(list, *index);
+  const auto element = FindElement(*list, *index);
   if (element == list->end()) return call.reply->Null();
-  call.reply->BulkString(*element);
+  call.reply->BulkString(element->text);
 }
 
 void LSet(const Call& call) {
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr) return call.reply->Error(kNoSuchKey);
   const std::optional<int64_t> index = call.Integer(2);
   if (!index.has_value()) return;
-  const auto element = Find(list, *index);
+  const auto element = FindElement(*list, *index);
   if (element == list->end()) return call.reply->Error("ERR index out of range");
-  *element = call[3];
-  Changed(call, call[1], *list);
+  Keyspace::Entry* const entry = call.Change(call[1]);
+  call.keys->InsertElement(entry, element, std::string(call[3]));
+  call.keys->EraseElements(entry, element, std::next(element));
   call.reply->Ok();
 }
 
 void LInsert(const Call& call) {
   const bool after = call.Is(2, "AFTER");
   if (!after && !call.Is(2, "BEFORE")) return call.reply->Error(kSyntaxError);
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr) return call.reply->Integer(0);
-  auto place = std::find(list->begin(), list->end(), call[3]);
+  const auto place = std::find_if(list->begin(), list->end(), [&call](const Element& element) {
+    return element.text == call[3];
+  });
   if (place == list->end()) return call.reply->Integer(-1);
-  list->emplace(after ? std::next(place) : place, call[4]);
-  Changed(call, call[1], *list);
+  call.keys->InsertElement(call.Change(call[1]), after ? std::next(place) : place,
+                           std::string(call[4]));
   call.reply->Size(list->size());
 }
 
 void LRem(const Call& call) {
   const std::optional<int64_t> count = call.Integer(2);
   if (!count.has_value()) return;
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr) return call.reply->Integer(0);
   // A negative number takes them from the end; 0 takes all.
@@ -173,32 +189,36 @@ void LRem(const Call& call) {
   uint64_t left = backwards ? -static_cast<uint64_t>(*count) : static_cast<uint64_t>(*count);
   if (left == 0) left = std::numeric_limits<uint64_t>::max();
   const size_t size = list->size();
+  Keyspace::Entry* entry = nullptr;
   auto next = backwards ? list->end() : list->begin();
   while (left > 0 && next != (backwards ? list->begin() : list->end())) {
     const auto element = backwards ? std::prev(next) : next;
-    if (*element != call[3]) {
+    if (element->text != call[3]) {
       next = backwards ? element : std::next(element);
       continue;
     }
-    next = list->erase(element);
+    if (entry == nullptr) entry = call.Change(call[1]);
+    next = std::next(element);
+    call.keys->EraseElements(entry, element, next);
     --left;
   }
   const size_t removed = size - list->size();
-  if (removed > 0) Changed(call, call[1], *list);
+  if (entry != nullptr) RemoveIfEmpty(call, entry);
   call.reply->Size(removed);
 }
 
 void MoveElement(const Call& call, bool from_left, bool to_left) {
-  List* from;
+  const List* from;
   if (!call.Get(call[1], &from)) return;
   if (from == nullptr) return call.reply->Null();
-  List* to;
+  const List* to;
   if (!call.Get(call[2], &to)) return;
-  to = call.Obtain<List>(call[2]);
+  Keyspace::Entry* const source = call.Change(call[1]);
+  Keyspace::Entry* const destination = call.Obtain<List>(call[2]);
   const auto element = from_left ? from->begin() : std::prev(from->end());
-  call.reply->BulkString(*element);
-  to->splice(to_left ? to->begin() : to->end(), *from, element);
-  Changed(call, call[1], *from);
+  call.reply->BulkString(element->text);
+  PushElement(call, destination, to_left, call.keys->TakeElement(source, element));
+  RemoveIfEmpty(call, source);
 }
 
 void RPopLPush(const Call& call) { MoveElement(call, false, true); }
@@ -235,7 +255,7 @@ void LPos(const Call& call) {
       (is_count ? count.emplace() : max_compared) = *value;
     }
   }
-  List* list;
+  const List* list;
   if (!call.Get(call[1], &list)) return;
   const bool backwards = rank < 0;
   int64_t skipped = backwards ? -(rank + 1) : rank - 1;
@@ -244,9 +264,9 @@ void LPos(const Call& call) {
       max_compared == 0 ? size : std::min<uint64_t>(static_cast<uint64_t>(max_compared), size);
   const uint64_t wanted = count.value_or(1) == 0 ? size : static_cast<uint64_t>(count.value_or(1));
   std::vector<size_t> found;
-  auto next = list == nullptr ? List::iterator() : backwards ? list->end() : list->begin();
+  auto next = list == nullptr ? List::const_iterator() : backwards ? list->end() : list->begin();
   for (size_t i = 0; i < compared && found.size() < wanted; ++i) {
-    const std::string& element = backwards ? *--next : *next++;
+    const std::string& element = (backwards ? --next : next++)->text;
     if (element != call[2] || skipped-- > 0) continue;
     found.push_back(backwards ? size - 1 - i : i);
   }

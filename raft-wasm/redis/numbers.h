@@ -15,6 +15,13 @@ std::optional<int64_t> ParseInteger(std::string_view text);
 // The sum, if it is not out of range.
 std::optional<int64_t> AddIntegers(int64_t a, int64_t b);
 
+// A number that depends on all bits of both.
+inline uint64_t Mix(uint64_t a, uint64_t b) {
+  uint64_t mixed = (a ^ b * 0x9e3779b97f4a7c15) * 0xd6e8feb86659fd93;
+  mixed = (mixed ^ mixed >> 32) * 0xd6e8feb86659fd93;
+  return mixed ^ mixed >> 32;
+}
+
 // Whether the text is a spelling of infinity, which is no number for AddDecimals.
 bool IsInfinity(std::string_view text);
 inline std::string_view FiniteOr0(std::string_view text) { return IsInfinity(text) ? "0" : text; }

@@ -2,6 +2,7 @@
 #ifndef RAFT_WASM_REDIS_REPLY_H_
 #define RAFT_WASM_REDIS_REPLY_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -18,29 +19,42 @@ enum class Protocol : uint8_t { kResp2 = 2, kResp3 = 3 };
 // Appends replies to a string, which is borrowed; to none if nobody will read them.
 class ReplyWriter {
  public:
+  static constexpr size_t kNoLimit = std::numeric_limits<size_t>::max();
+
   ReplyWriter(Protocol protocol, std::string* out) : protocol_(protocol), out_(out) {}
 
   Protocol protocol() const { return protocol_; }
-  // From the string on with which the text would be longer than this, strings are left out.
+  // Begins the reply to a command. It is cut where the text would become longer than `limit`: the
+  // rest is left out. A short reply that has no bulk string is never cut.
   void set_limit(size_t limit) {
     limit_ = limit;
+    limit_for_others_ = std::max(limit, (out_ == nullptr ? 0 : out_->size()) + kShortReplySize);
     is_cut_ = false;
   }
-  // Whether one was.
+  // The same, but only a bulk string cuts the reply.
+  void set_limit_for_strings(size_t limit) {
+    set_limit(limit);
+    limit_for_others_ = kNoLimit;
+  }
   bool is_cut() const { return is_cut_; }
+  // Says that about so many bytes will follow, so that they need only one allocation.
+  void Expect(uint64_t bytes) {
+    if (!Takes() || bytes <= out_->capacity() * 2 || out_->size() + bytes > limit_) return;
+    out_->reserve(out_->size() + static_cast<size_t>(bytes));
+  }
   // For what was encoded elsewhere.
   std::string* out() const { return out_; }
 
   void Ok() { SimpleString("OK"); }
   void SimpleString(std::string_view text) {
-    if (out_ != nullptr) AppendSimpleString(text, out_);
+    if (Takes()) AppendSimpleString(text, out_);
   }
   // `text` begins with the kind of the error, such as "ERR ".
   void Error(std::string_view text) {
-    if (out_ != nullptr) AppendError(text, out_);
+    if (Takes()) AppendError(text, out_);
   }
   void Integer(int64_t value) {
-    if (out_ != nullptr) AppendInteger(value, out_);
+    if (Takes()) AppendInteger(value, out_);
   }
   void Size(size_t size) { Integer(static_cast<int64_t>(size)); }
   void BulkString(std::string_view bytes) {
@@ -65,16 +79,25 @@ class ReplyWriter {
   void Verbatim(std::string_view text);
 
  private:
+  static constexpr size_t kShortReplySize = 128;
+
+  // Whether to append something other than a bulk string.
+  bool Takes() {
+    if (out_ == nullptr) return false;
+    is_cut_ = is_cut_ || out_->size() > limit_for_others_;
+    return !is_cut_;
+  }
   void Raw(std::string_view resp2, std::string_view resp3) {
-    if (out_ != nullptr) out_->append(protocol_ == Protocol::kResp3 ? resp3 : resp2);
+    if (Takes()) out_->append(protocol_ == Protocol::kResp3 ? resp3 : resp2);
   }
   void Header(char type, size_t count) {
-    if (out_ != nullptr) AppendHeader(type, count, out_);
+    if (Takes()) AppendHeader(type, count, out_);
   }
 
   const Protocol protocol_;
   std::string* const out_;
-  size_t limit_ = std::numeric_limits<size_t>::max();
+  size_t limit_ = kNoLimit;
+  size_t limit_for_others_ = kNoLimit;
   bool is_cut_ = false;
 };
 

@@ -68,13 +68,14 @@ raft::Status Request::Decode(std::string_view data) {
     watched.version = decoder.Varint();
     header_.watched.push_back(std::move(watched));
   }
-  rest_ = decoder.rest();
+  commands_ = rest_ = decoder.rest();
   for (; decoder.ok() && !decoder.rest().empty(); ++size_) {
     uint64_t left = decoder.Varint();
     // A command has a name.
     if (left == 0) return raft::Status(raft::StatusCode::kMalformed);
     for (; left > 0 && decoder.ok(); --left) decoder.Take(decoder.Varint());
   }
+  total_size_ = size_;
   const bool valid = decoder.ok() && header_.time_ms <= kMaxTimeMs;
   return valid ? raft::Status::Ok() : raft::Status(raft::StatusCode::kMalformed);
 }

@@ -63,9 +63,16 @@ class Request {
   // arguments listed at a time, as a list takes far more memory than the data of short ones.
   // REQUIRES: size() > 0.
   std::span<const std::string_view> Take();
+  // Puts all commands back.
+  void Rewind() {
+    size_ = total_size_;
+    rest_ = commands_;
+  }
 
  private:
   RequestHeader header_;
+  size_t total_size_ = 0;
+  std::string_view commands_;
   size_t size_ = 0;
   std::string_view rest_;
   // Of the last command that was taken.

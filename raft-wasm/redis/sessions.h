@@ -9,10 +9,11 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <iterator>
 #include <list>
+#include <memory>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <utility>
 
@@ -44,16 +45,25 @@ class RecentlyUsed {
     items_.splice(items_.end(), items_, found->second);
     return &found->second->value;
   }
+  // The same, but it does not count as a use.
+  const T* Find(uint64_t id) const {
+    const auto found = places_.find(id);
+    return found == places_.end() ? nullptr : &found->second->value;
+  }
   // Adds something that is not there, and forgets what has been unused for too long.
   T* Add(uint64_t id, uint64_t now_ms) {
-    while (!items_.empty() &&
-           (items_.size() >= max_count_ || now_ms - items_.front().used_ms > timeout_ms_)) {
-      places_.erase(items_.front().id);
-      items_.pop_front();
-    }
+    while (MustForgetOldest(now_ms)) ForgetOldest();
     return Restore(id, now_ms);
   }
-  // The same, of what is in a snapshot, where they are in the order of items().
+  bool MustForgetOldest(uint64_t now_ms) const {
+    return !items_.empty() &&
+           (items_.size() >= max_count_ || now_ms - items_.front().used_ms > timeout_ms_);
+  }
+  void ForgetOldest() {
+    places_.erase(items_.front().id);
+    items_.pop_front();
+  }
+  // Adds what is in a snapshot, where they are in the order of items().
   T* Restore(uint64_t id, uint64_t used_ms) {
     items_.push_back({id, used_ms, T()});
     places_[id] = std::prev(items_.end());
@@ -79,11 +89,12 @@ class RecentlyUsed {
 struct Session {
   struct Reply {
     Protocol protocol = Protocol::kResp2;
-    std::string text;
+    // Shared with a snapshot that has yet to write it.
+    std::shared_ptr<const std::string> text;
   };
   // The number of the last command that was applied, and the replies to it and to those before it.
   uint64_t sequence = 0;
-  std::deque<Reply> replies;
+  std::list<Reply> replies;
   size_t reply_bytes = 0;
 };
 
@@ -101,9 +112,47 @@ inline constexpr size_t kMaxReplies = 100;
 inline constexpr size_t kMaxReplyBytes = 64 << 10;
 // Of the longer ones in all sessions, besides the last.
 inline constexpr size_t kMaxLongReplyBytes = 128 << 20;
+// What a session without replies counts for.
+inline constexpr uint64_t kSessionBytes = 144;
 
-using Sessions = RecentlyUsed<Session>;
 using Origins = RecentlyUsed<Origin>;
+
+// The sessions, and how many bytes they count for.
+class Sessions {
+ public:
+  using Item = RecentlyUsed<Session>::Item;
+
+  // Both return null if there is no such session.
+  Session* Use(uint64_t id, uint64_t now_ms) { return sessions_.Use(id, now_ms); }
+  const Session* Find(uint64_t id) const { return sessions_.Find(id); }
+  void Open(uint64_t id, uint64_t now_ms);
+  // Records the next command of the session that was used last.
+  void Store(Session* session, Protocol protocol, std::string_view text);
+
+  // Under a memory limit, sessions get an eighth of it, so that deleting keys always makes room.
+  // This drops replies and sessions until they fit.
+  void Fit(uint64_t limit);
+  // The longest reply that Fit leaves to the session that was used last.
+  static uint64_t LongestReply(uint64_t limit);
+
+  // These add what is in a snapshot, in its order.
+  Session* Restore(uint64_t id, uint64_t used_ms);
+  void RestoreReply(Session* session, Protocol protocol, std::string text);
+  void Clear();
+
+  // Unused for longest first.
+  const std::list<Item>& items() const { return sessions_.items(); }
+  uint64_t bytes() const { return bytes_; }
+
+ private:
+  // Leaves so many bytes of long replies to the sessions other than the one that was used last.
+  void ForgetLongReplies(uint64_t kept_bytes);
+  void ForgetFirstReply(Session* session);
+  void ForgetOldest();
+
+  RecentlyUsed<Session> sessions_{kMaxSessions, kSessionTimeoutMs};
+  uint64_t bytes_ = 0;
+};
 
 }  // namespace redis
 

@@ -6,9 +6,24 @@
 namespace redis {
 namespace {
 
-constexpr int kMaxNumberBytes = 10;
+constexpr size_t kMaxNumberBytes = 10;
+// So much of a string is written even if the part is full, so that every call makes progress.
+constexpr uint64_t kMinSliceBytes = 256;
 
 }  // namespace
+
+bool PartWriter::Bytes(std::string_view bytes) {
+  const uint64_t room = std::max(is_full() ? 0 : end_ - sink_->size(), kMinSliceBytes);
+  const auto size = static_cast<size_t>(std::min<uint64_t>(room, bytes.size() - offset_));
+  sink_->Bytes(bytes.substr(offset_, size));
+  offset_ = offset_ + size == bytes.size() ? 0 : offset_ + size;
+  return offset_ == 0;
+}
+
+bool PartWriter::String(std::string_view text) {
+  if (offset_ == 0) sink_->Number(text.size());
+  return Bytes(text);
+}
 
 bool StateSource::Fill() {
   if (!status_.ok()) return false;
@@ -28,6 +43,9 @@ void StateSource::Fail(raft::Status status) {
 }
 
 uint64_t StateSource::Number() {
+  if (taken_ < chunk_.size() && (chunk_[taken_] & 0x80) == 0) {
+    return static_cast<uint8_t>(chunk_[taken_++]);
+  }
   // It may be spread over two chunks.
   std::string bytes;
   do {
@@ -44,43 +62,56 @@ uint64_t StateSource::Number() {
 }
 
 std::string StateSource::String() {
+  const uint64_t size = Number();
+  if (size <= chunk_.size() - taken_) {
+    const size_t begin = std::exchange(taken_, taken_ + static_cast<size_t>(size));
+    return chunk_.substr(begin, taken_ - begin);
+  }
   std::string text;
-  for (uint64_t left = Number(); left > 0;) {
+  for (uint64_t left = size; left > 0;) {
     if (!Fill()) {
       Fail(raft::Status(raft::StatusCode::kCorruption));
       return {};
     }
     const size_t here = std::min<uint64_t>(left, chunk_.size() - taken_);
+    // Growing step by step would leave up to twice the capacity. A damaged size may be any number.
+    if (text.empty()) text.reserve(static_cast<size_t>(std::min<uint64_t>(size, kMaxStringSize)));
     text.append(chunk_, taken_, here);
     taken_ += here;
     left -= here;
   }
+  if (size > kMaxStringSize) text.shrink_to_fit();
   return text;
 }
 
-void WriteEntry(const Keyspace::Entry& entry, StateSink* sink) {
-  const auto& [key, object] = entry;
-  const auto begin = [&](ObjectType type) {
+size_t WriteEntryHead(const KeyEntry& entry, StateSink* sink) {
+  const auto write = [&entry, sink](ObjectType type, size_t size) {
     sink->Number(static_cast<uint64_t>(type));
-    sink->String(key.text);
-    sink->Number(object.version);
+    sink->String(entry.first.text);
+    sink->Number(entry.second.version);
     // 0 stands for kNever.
-    sink->Number(object.expires_ms + 1);
+    sink->Number(entry.second.expires_ms + 1);
+    sink->Number(size);
+    return size;
   };
-  if (const auto* const text = std::get_if<std::string>(&object.value)) {
-    begin(ObjectType::kString);
-    sink->String(*text);
-  } else if (const auto* const hash = std::get_if<std::unique_ptr<Fields>>(&object.value)) {
-    begin(ObjectType::kHash);
-    sink->Number((*hash)->size());
-    for (const auto& [field, value] : **hash) {
+  const Value& value = entry.second.value;
+  if (const auto* const hash = As<Fields>(value)) return write(ObjectType::kHash, hash->size());
+  if (const auto* const list = As<List>(value)) return write(ObjectType::kList, list->size());
+  return write(ObjectType::kString, As<std::string>(value)->size());
+}
+
+void WriteEntry(const KeyEntry& entry, StateSink* sink) {
+  WriteEntryHead(entry, sink);
+  const Value& value = entry.second.value;
+  if (const auto* const hash = As<Fields>(value)) {
+    for (const auto& [name, field] : *hash) {
+      sink->String(name.text);
       sink->String(field.text);
-      sink->String(value);
     }
-  } else if (const auto* const list = std::get_if<std::unique_ptr<List>>(&object.value)) {
-    begin(ObjectType::kList);
-    sink->Number((*list)->size());
-    for (const std::string& element : **list) sink->String(element);
+  } else if (const auto* const list = As<List>(value)) {
+    for (const Element& element : *list) sink->String(element.text);
+  } else {
+    sink->Bytes(*As<std::string>(value));
   }
 }
 
@@ -92,13 +123,21 @@ Value ReadValue(ObjectType type, StateSource* source) {
   if (type == ObjectType::kHash) {
     auto hash = std::make_unique<Fields>();
     for (; left > 0 && source->status().ok(); --left) {
-      const std::string field = source->String();
-      hash->insert_or_assign(Placed(PlacedView(field)), source->String());
+      const std::string name = source->String();
+      const size_t size = hash->size();
+      // Fields are written in their order.
+      const auto field = hash->emplace_hint(hash->end(), PlacedView(name), Element());
+      if (hash->size() == size) hash->bytes -= FieldBytes(*field);
+      source->String().swap(field->second.text);
+      hash->bytes += FieldBytes(*field);
     }
     return hash;
   }
   auto list = std::make_unique<List>();
-  for (; left > 0 && source->status().ok(); --left) list->push_back(source->String());
+  for (; left > 0 && source->status().ok(); --left) {
+    list->push_back({source->String()});
+    list->bytes += ElementBytes(list->back().text.size());
+  }
   return list;
 }
 

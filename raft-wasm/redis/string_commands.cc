@@ -67,7 +67,7 @@ class ExpiryOption {
 };
 
 void Get(const Call& call) {
-  std::string* value;
+  const std::string* value;
   if (call.Get(call[1], &value)) call.ReplyWith(value);
 }
 
@@ -90,7 +90,7 @@ void Set(const Call& call) {
   if (!expiry.Evaluate(call, "set")) return;
   uint64_t expires_ms = expiry.expires_ms();
   if (if_absent || if_present || get || expiry.has_other()) {
-    std::string* value = nullptr;
+    const std::string* value = nullptr;
     if (get && !call.Get(call[1], &value)) return;
     if (get) call.ReplyWith(value);
     const Keyspace::Entry* const present = call.Find(call[1]);
@@ -125,14 +125,14 @@ void SetEx(const Call& call) { SetWithExpiry(call, "EX", "setex"); }
 void PSetEx(const Call& call) { SetWithExpiry(call, "PX", "psetex"); }
 
 void GetSet(const Call& call) {
-  std::string* value;
+  const std::string* value;
   if (!call.Get(call[1], &value)) return;
   call.ReplyWith(value);
   call.Set(call[1], std::string(call[2]));
 }
 
 void GetDel(const Call& call) {
-  std::string* value;
+  const std::string* value;
   if (!call.Get(call[1], &value)) return;
   call.ReplyWith(value);
   if (value != nullptr) call.keys->Remove(call.Find(call[1]));
@@ -143,32 +143,29 @@ void GetEx(const Call& call) {
   for (size_t i = 2; i < call.size(); ++i) {
     if (!expiry.Take(call, &i)) return call.reply->Error(kSyntaxError);
   }
-  std::string* value;
+  const std::string* value;
   if (!call.Get(call[1], &value)) return;
   if (value == nullptr) return call.reply->Null();
   if (!expiry.Evaluate(call, "getex")) return;
   call.reply->BulkString(*value);
   if (!expiry.has_time() && !expiry.has_other()) return;
-  Keyspace::Entry* const entry = call.Find(call[1]);
+  const Keyspace::Entry* const entry = call.Find(call[1]);
   if (entry->second.expires_ms == expiry.expires_ms()) return;
-  call.keys->Expire(entry, expiry.expires_ms());
-  call.Change(entry);
+  call.keys->Expire(call.Change(entry), expiry.expires_ms());
 }
 
 void StrLen(const Call& call) {
-  std::string* value;
+  const std::string* value;
   if (call.Get(call[1], &value)) call.reply->Size(value == nullptr ? 0 : value->size());
 }
 
 void Append(const Call& call) {
-  std::string* value;
+  const std::string* value;
   if (!call.Get(call[1], &value)) return;
-  if ((value == nullptr ? 0 : value->size()) + call[2].size() > kMaxStringSize) {
-    return call.reply->Error(kTooLong);
-  }
-  value = call.Obtain<std::string>(call[1]);
-  value->append(call[2]);
-  call.reply->Size(value->size());
+  const size_t size = value == nullptr ? 0 : value->size();
+  if (size + call[2].size() > kMaxStringSize) return call.reply->Error(kTooLong);
+  call.keys->Overwrite(call.Change(call[1]), size, call[2]);
+  call.reply->Size(size + call[2].size());
 }
 
 void GetRange(const Call& call) {
@@ -176,7 +173,7 @@ void GetRange(const Call& call) {
   if (!begin.has_value()) return;
   std::optional<int64_t> end = call.Integer(3);
   if (!end.has_value()) return;
-  std::string* value;
+  const std::string* value;
   if (!call.Get(call[1], &value)) return;
   const int64_t size = value == nullptr ? 0 : static_cast<int64_t>(value->size());
   // What lies before the beginning counts as the beginning, but no range is turned round.
@@ -193,25 +190,23 @@ void SetRange(const Call& call) {
   const std::optional<int64_t> offset = call.Integer(2);
   if (!offset.has_value()) return;
   if (*offset < 0) return call.reply->Error("ERR offset is out of range");
-  std::string* value;
+  const std::string* value;
   if (!call.Get(call[1], &value)) return;
   const std::string_view part = call[3];
   if (part.empty()) return call.reply->Size(value == nullptr ? 0 : value->size());
   if (static_cast<uint64_t>(*offset) + part.size() > kMaxStringSize) {
     return call.reply->Error(kTooLong);
   }
-  const auto begin = static_cast<size_t>(*offset);
-  value = call.Obtain<std::string>(call[1]);
-  if (value->size() < begin + part.size()) value->resize(begin + part.size());
-  std::copy(part.begin(), part.end(), value->begin() + static_cast<std::ptrdiff_t>(begin));
-  call.reply->Size(value->size());
+  Keyspace::Entry* const entry = call.Change(call[1]);
+  call.keys->Overwrite(entry, static_cast<size_t>(*offset), part);
+  call.reply->Size(As<std::string>(entry->second.value)->size());
 }
 
 void MGet(const Call& call) {
   call.reply->Array(call.size() - 1);
   for (size_t i = 1; i < call.size(); ++i) {
-    Keyspace::Entry* const entry = call.Find(call[i]);
-    call.ReplyWith(entry == nullptr ? nullptr : Call::As<std::string>(&entry->second.value));
+    const Keyspace::Entry* const entry = call.Find(call[i]);
+    call.ReplyWith(entry == nullptr ? nullptr : As<std::string>(entry->second.value));
   }
 }
 
@@ -239,13 +234,13 @@ void MSetNx(const Call& call) {
 }
 
 void Increase(const Call& call, int64_t increment) {
-  std::string* value;
+  const std::string* value;
   if (!call.Get(call[1], &value)) return;
   const std::optional<int64_t> present = value == nullptr ? 0 : ParseInteger(*value);
   if (!present.has_value()) return call.reply->Error(kNotAnInteger);
   const std::optional<int64_t> sum = AddIntegers(*present, increment);
   if (!sum.has_value()) return call.reply->Error(kOverflow);
-  *call.Obtain<std::string>(call[1]) = std::to_string(*sum);
+  call.keys->SetValue(call.Change(call[1]), std::to_string(*sum));
   call.reply->Integer(*sum);
 }
 
@@ -262,13 +257,13 @@ void DecrBy(const Call& call) {
 }
 
 void IncrByFloat(const Call& call) {
-  std::string* value;
+  const std::string* value;
   if (!call.Get(call[1], &value)) return;
   const std::string_view present = value == nullptr ? "0" : std::string_view(*value);
   const std::optional<std::string> sum = AddDecimals(FiniteOr0(present), FiniteOr0(call[2]));
   if (!sum.has_value()) return call.reply->Error(kNotAFloat);
   if (IsInfinity(present) || IsInfinity(call[2])) return call.reply->Error(kInfinite);
-  *call.Obtain<std::string>(call[1]) = *sum;
+  call.keys->SetValue(call.Change(call[1]), *sum);
   call.reply->BulkString(*sum);
 }
 

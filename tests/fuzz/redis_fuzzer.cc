@@ -53,16 +53,9 @@ Status Restore(std::string_view state, Database* database) {
 
 // The state as it is in a snapshot.
 std::string StateOf(const Database& database) {
-  class Text : public redis::StateSink {
-   public:
-    std::string text;
-
-   private:
-    void Take(std::string_view piece) override { text.append(piece); }
-  };
-  Text sink;
+  redis::StringSink sink;
   database.Write(&sink);
-  return std::move(sink.text);
+  return sink.TakeText();
 }
 
 class Nodes {
@@ -86,7 +79,7 @@ class Nodes {
     }
   }
 
-  void Check() const {
+  void Check() {
     const std::string state = StateOf(node_);
     RAFT_CHECK(StateOf(other_) == state, "the nodes differ");
     Database copy(kOrigin);
@@ -94,6 +87,9 @@ class Nodes {
     RAFT_CHECK(status.ok(), status.message());
     RAFT_CHECK(StateOf(copy) == state, "a snapshot differs");
     RAFT_CHECK(copy.Hash() == node_.Hash());
+    while (node_.Tidy()) {
+    }
+    RAFT_CHECK(copy.used_bytes() == node_.used_bytes(), "the count differs");
   }
 
  private:
@@ -194,6 +190,13 @@ std::vector<Input> Seeds() {
       client.Complete(action.ticket, std::move(applied.result));
     }
     input.push_back({"snapshot", StateOf(database)});
+    seeds.push_back(input);
+    // The same under a memory limit, which refuses some of the commands.
+    const std::string limits = redis::EncodeMemoryLimits({{1, 1500}, {2, 0}});
+    Applied applied;
+    RAFT_CHECK(database.Apply(Index(++index), limits, &applied).ok());
+    input.insert(input.begin(), {"entry", limits});
+    input.back().bytes = StateOf(database);
     seeds.push_back(input);
   }
   return seeds;
