@@ -21,6 +21,8 @@ enum class Bug : uint8_t {
   kOneMajority,         // in a joint configuration elects by the new voters alone
   kAppliedTwice,        // applies a command again that a client has repeated
   kLaterState,          // writes into a snapshot what was applied since it was begun
+  kLogNotKept,          // sends snapshots piece by piece, and drops the entries that follow them
+  kSnapshotPerChange,   // makes a snapshot after each membership change
 };
 
 #ifdef RAFT_PLANTED_BUGS

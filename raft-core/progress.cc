@@ -19,7 +19,7 @@ const char* ProgressStateName(ProgressState state) {
 void Progress::Reset(ProgressState state) {
   state_ = state;
   paused_ = false;
-  pending_snapshot_ = Index();
+  pending_snapshot_ = large_probe_ = Index();
   inflights_.Clear();
 }
 

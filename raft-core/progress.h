@@ -62,6 +62,10 @@ class Progress {
   void Pause() { paused_ = true; }
   void Resume() { paused_ = false; }
 
+  // Whether the probe from next() on was found to be large. It is repeated without entries.
+  bool has_large_probe() const { return large_probe_ == next_; }
+  void FoundLargeProbe() { large_probe_ = next_; }
+
   void Tick() { inflights_.Tick(); }
 
   void BecomeProbe();
@@ -92,6 +96,7 @@ class Progress {
   // The highest commit index sent, unless what it went with was lost.
   Index sent_commit_;
   Index pending_snapshot_;
+  Index large_probe_;
   bool learner_;
   bool recently_active_ = false;
   bool paused_ = false;

@@ -73,7 +73,8 @@ bool Raft::MaybeSendAppend(NodeId to, bool send_if_empty) {
   Message message;
   // A full window lets only empty messages through: should all in flight be lost, one of these gets
   // an answer (after a heartbeat) and restarts the flow.
-  if (progress->state() != ProgressState::kReplicate || !progress->inflights().Full()) {
+  const bool probes = progress->state() == ProgressState::kProbe;
+  if (probes ? !progress->has_large_probe() : !progress->inflights().Full()) {
     std::vector<Entry> spare;
     if (!spare_vectors_.empty()) {
       spare = std::move(spare_vectors_.back());
@@ -85,13 +86,13 @@ bool Raft::MaybeSendAppend(NodeId to, bool send_if_empty) {
     message.entries = *std::move(entries);
   }
   if (message.entries.empty() && !send_if_empty) return false;
-  // Every answer to a heartbeat repeats the probe, and on a slow link many heartbeats queue up
-  // behind a large one. An empty probe finds the end of the match just as well.
-  if (window.has_value() && progress->state() == ProgressState::kProbe &&
-      EncodedSize(message.entries) > SendWindow::kMinBytes / 8) {
-    message.entries.clear();
-    progress->Pause();
+  // Every answer to a heartbeat repeats the probe, and many come at once from a follower that was
+  // busy or behind a slow link. An empty probe finds the end of the match just as well.
+  if (probes && EncodedSize(message.entries) > SendWindow::kMinBytes / 8) {
+    progress->FoundLargeProbe();
+    if (window.has_value()) message.entries.clear();
   }
+  if (probes && progress->has_large_probe()) progress->Pause();
 
   message.type = MessageType::kApp;
   message.to = to;

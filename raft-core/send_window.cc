@@ -7,7 +7,8 @@ namespace raft {
 void SendWindow::Acknowledged(uint64_t flight_bytes, uint64_t latency_ticks) {
   // The last message may exceed the limit, so even the smallest window has more than that in
   // flight.
-  if (flight_bytes <= 2 * kMinBytes || latency_ticks < baseline_ticks_) {
+  // With large entries it has far more, and what it cannot cure is not the link's queue.
+  if (flight_bytes <= 2 * kMinBytes || limit_ == kMinBytes || latency_ticks < baseline_ticks_) {
     baseline_ticks_ = std::min(latency_ticks, election_ticks_);
   }
   peak_bytes_ = std::max(peak_bytes_, flight_bytes);

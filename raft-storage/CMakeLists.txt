@@ -1,8 +1,9 @@
 # raft-storage: the durable log, hard state and snapshots of a node, on ordinary files.
 add_library(raft-storage STATIC
-  checked_block.cc crc32c.cc data_directory.cc durable_storage.cc env.cc log.cc log_terms.cc
-  node_files.cc numbered_file.cc posix_env.cc raftlog.cc replica.cc salvage.cc segment.cc
-  segment_reader.cc snapshot_file.cc snapshot_stream.cc state_file.cc)
+  catch_up.cc checked_block.cc crc32c.cc data_directory.cc durable_storage.cc env.cc
+  held_proposals.cc log.cc log_terms.cc node_files.cc numbered_file.cc posix_env.cc raftlog.cc
+  replica.cc salvage.cc segment.cc segment_reader.cc snapshot_file.cc snapshot_schedule.cc
+  snapshot_stream.cc state_file.cc)
 target_compile_options(raft-storage PRIVATE -fno-exceptions -fno-rtti)
 # Compiled as a few files, since most of the time goes into the standard headers.
 set_target_properties(raft-storage PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 12)
@@ -12,8 +13,9 @@ target_sources(raft-storage
   PUBLIC FILE_SET HEADERS BASE_DIRS .. FILES
     durable_storage.h env.h posix_env.h replica.h snapshot_file.h state_saver.h
   PUBLIC FILE_SET internals TYPE HEADERS BASE_DIRS .. FILES
-    checked_block.h crc32c.h data_directory.h entry_batch.h log.h log_terms.h node_files.h
-    numbered_file.h raftlog.h salvage.h segment.h segment_reader.h snapshot_stream.h state_file.h)
+    catch_up.h checked_block.h crc32c.h data_directory.h entry_batch.h held_proposals.h log.h
+    log_terms.h node_files.h numbered_file.h raftlog.h salvage.h segment.h segment_reader.h
+    snapshot_schedule.h snapshot_stream.h state_file.h)
 
 add_executable(raftlog raftlog_main.cc)
 target_compile_options(raftlog PRIVATE -fno-exceptions -fno-rtti)

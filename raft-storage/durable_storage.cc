@@ -189,6 +189,12 @@ Status DurableStorage::OpenSnapshot(std::unique_ptr<SnapshotReader>* reader) con
   return SnapshotReader::Open(env_, directory_->path(), snapshot_->index, reader);
 }
 
+uint64_t DurableStorage::OlderSnapshotBytes() const {
+  std::unique_ptr<SnapshotReader> reader;
+  return SnapshotReader::Open(env_, directory_->path(), covered_, &reader).ok() ? reader->Size()
+                                                                                : 0;
+}
+
 Status DurableStorage::StartSnapshot(const SnapshotInfo& info,
                                      std::unique_ptr<SnapshotWriter>* writer) {
   return SnapshotWriter::Create(directory_.get(), identity_, info, writer);
@@ -252,7 +258,17 @@ Status DurableStorage::RemoveObsolete() {
     status = RemoveSnapshot(directory_.get(), snapshots.back());
   }
   if (!status.ok() || snapshots.size() < kKeptSnapshots) return status;
-  const Index covered = snapshots.back();
+  covered_ = snapshots.back();
+  return CompactLog();
+}
+
+Status DurableStorage::KeepLogAfter(std::optional<Index> index) {
+  const std::optional<Index> before = std::exchange(kept_after_, index);
+  return before != index && before.value_or(covered_) < covered_ ? CompactLog() : Status::Ok();
+}
+
+Status DurableStorage::CompactLog() {
+  const Index covered = std::min(covered_, kept_after_.value_or(covered_));
   if (covered >= FirstIndex()) {
     terms_.Compact(covered);
     while (!recent_.empty() && recent_.front().index <= covered) {

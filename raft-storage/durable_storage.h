@@ -78,6 +78,8 @@ class DurableStorage : public Storage {
   LogPosition snapshot() const { return {snapshot_->term, snapshot_->index}; }
   // Opens the latest snapshot. Errors: kNotFound if there is none; as SnapshotReader::Open.
   Status OpenSnapshot(std::unique_ptr<SnapshotReader>* reader) const;
+  // The size of the snapshot before it; 0 if there is none that can be opened.
+  uint64_t OlderSnapshotBytes() const;
   // Tells that this snapshot turned out to be damaged. The next one takes its place, and not that
   // of the one before, which is needed as long as there is only one other.
   void ReportDamage(Index index) { damaged_ = index; }
@@ -87,6 +89,17 @@ class DurableStorage : public Storage {
   // Makes it durable. If it belongs to this log, it is the latest one now; entries that the one
   // before it covers are dropped, and all older snapshots.
   Status FinishSnapshot(std::unique_ptr<SnapshotWriter> writer);
+
+  // ---- the size of the log ----
+
+  // About how much the files hold of the entries after `index`.
+  uint64_t LogBytesAfter(Index index) const { return log_->BytesAfter(index); }
+  // Keeps the entries after `index` whatever snapshots cover them, until the next call; and drops
+  // those that only the last call has kept.
+  Status KeepLogAfter(std::optional<Index> index);
+  // Lets the next two snapshots free all of the log that there is now. Otherwise its last segment
+  // stays until that is full.
+  Status StartSegment() { return log_->StartSegment(); }
 
  private:
   DurableStorage(Env* env, const Identity& identity, const LogOptions& options)
@@ -102,6 +115,7 @@ class DurableStorage : public Storage {
   void SetSnapshot(const SnapshotInfo& info);
   // Removes what two snapshots make superfluous.
   Status RemoveObsolete();
+  Status CompactLog();
   // The first entry in memory; behind the last one if there is none.
   Index FirstRecent() const { return recent_.empty() ? LastIndex().Next() : recent_.front().index; }
 
@@ -120,6 +134,9 @@ class DurableStorage : public Storage {
   SnapshotRef snapshot_ = std::make_shared<Snapshot>();
   // A snapshot that is there and damaged; 0 if none is known.
   Index damaged_;
+  // The older snapshot's last entry.
+  Index covered_;
+  std::optional<Index> kept_after_;
 };
 
 }  // namespace raft

@@ -225,6 +225,29 @@ Status Log::Compact(Index index) {
   return Status::Ok();
 }
 
+Status Log::StartSegment() {
+  if (!directory_->failure().ok()) return directory_->failure();
+  const SegmentHeader& tail = segments_.back();
+  return WriteSegment({tail.identity, tail.sequence + 1, last_, durable_}, {});
+}
+
+uint64_t Log::BytesAfter(Index index) const {
+  uint64_t bytes = 0;
+  uint64_t size = written_.offset;
+  Index last = last_.index;
+  for (auto segment = segments_.rbegin(); segment != segments_.rend() && last > index; ++segment) {
+    const Index previous = std::min(segment->previous.index, last);
+    if (previous < index) {
+      const double share = static_cast<double>(last - index) / static_cast<double>(last - previous);
+      return bytes + static_cast<uint64_t>(share * static_cast<double>(size));
+    }
+    bytes += size;
+    size = segment->previous_end.offset;
+    last = previous;
+  }
+  return bytes;
+}
+
 Status Log::WriteSegment(const SegmentHeader& header, const std::vector<Entry>& entries) {
   SegmentPoint end;
   const std::string bytes = EncodeSegment(header, mark_, entries, &end);

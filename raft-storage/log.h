@@ -89,7 +89,11 @@ class Log {
   Status Read(Index from, Index to, EntryBatch* batch);
   // Removes segments that hold nothing but entries up to `index`. REQUIRES: a snapshot covers them.
   Status Compact(Index index);
+  // Begins a new segment, so that Compact can remove all that is in the log now. Errors: as Append.
+  Status StartSegment();
 
+  // About how much the files hold of the entries after `index`: within a segment, all count alike.
+  uint64_t BytesAfter(Index index) const;
   // The end of the log.
   const LogPosition& last() const { return last_; }
 

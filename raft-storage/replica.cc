@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "raft-core/check.h"
+#include "raft-core/planted_bug.h"
 
 namespace raft {
 namespace {
@@ -25,6 +26,14 @@ constexpr int64_t kFirstFraction = 4;
 // How long nothing was written when the log gets a mark. While entries keep coming it needs none,
 // as the next ones say as much.
 constexpr int kQuietTicks = 3;
+
+// In election timeouts: how long a proposal is held back at most, and how long a state has to stay
+// small before its space is given back, as one that fills again would need it again.
+constexpr uint64_t kHoldTimeouts = 2;
+constexpr int kShrunkTimeouts = 2;
+
+// Sizes beyond this are as good as unlimited, and a few of them can be added.
+constexpr uint64_t kMostBytes = uint64_t{1} << 56;
 
 // What a kStorageAppend message says of the hard state.
 std::optional<HardState> HardStateOf(const Message& write) {
@@ -48,6 +57,16 @@ bool LeavesLog(const Message& write) { return write.entries.empty() && write.sna
 
 }  // namespace
 
+Replica::Replica(const ReplicaOptions& options, Application* application, RandomSource* random)
+    : catch_up_bytes_(std::min(
+          options.catch_up_bytes.value_or(16 * std::min(options.snapshot_bytes, kMostBytes)),
+          kMostBytes)),
+      snapshot_piece_bytes_(std::min<size_t>(options.snapshot_piece_bytes, 1 << 30)),
+      tick_part_bytes_(
+          static_cast<int64_t>(std::min<uint64_t>(options.snapshot_tick_bytes, kMostBytes))),
+      application_(application),
+      schedule_(options.identity.node, options.snapshot_bytes, random) {}
+
 Status Replica::Open(Env* env, const std::string& directory, const ReplicaOptions& options,
                      Application* application, RandomSource* random, Logger* logger,
                      std::unique_ptr<Replica>* replica) {
@@ -58,7 +77,7 @@ Status Replica::Open(Env* env, const std::string& directory, const ReplicaOption
   // Before the files are created, which would belong to these options for ever.
   Status status = Validate(config, options);
   if (!status.ok()) return status;
-  std::unique_ptr<Replica> opened(new Replica(options, application));
+  std::unique_ptr<Replica> opened(new Replica(options, application, random));
   status = DurableStorage::Open(env, directory, options.identity, options.log, &opened->storage_);
   if (!status.ok()) return status;
   DurableStorage* const storage = opened->storage_.get();
@@ -72,9 +91,11 @@ Status Replica::Open(Env* env, const std::string& directory, const ReplicaOption
   if (status.ok() && storage->snapshot().index > Index()) status = opened->Restore();
   if (!status.ok()) return status;
 
+  opened->schedule_.FoundOlder(storage->OlderSnapshotBytes());
   config.applied = opened->applied_.index;
   opened->node_ = std::make_unique<Node>(config, storage, random, logger);
   opened->receiver_.emplace(storage);
+  opened->catch_up_.emplace(opened->node_.get(), storage, &opened->senders_);
   *replica = std::move(opened);
   return status;
 }
@@ -87,28 +108,41 @@ Status Replica::Restore() {
   if (!status.ok()) return status;
   applied_ = reader->info().position;
   membership_ = reader->info().membership;
-  snapshot_size_ = reader->offset();
-  applied_bytes_ = 0;
+  schedule_.Restored(reader->info(), reader->offset());
+  schedule_.Measured(application_->StateBytes());
   snapshot_due_ = false;
   return status;
 }
 
 void Replica::Tick() {
+  ++now_ticks_;
   if (snapshot_pause_ticks_ > 0) --snapshot_pause_ticks_;
   if (quiet_ticks_ < kQuietTicks) ++quiet_ticks_;
   node_->Tick();
-  const bool idle = std::exchange(applied_before_, applied_bytes_) == applied_bytes_;
+  const bool idle = std::exchange(applied_before_, applied_.index) == applied_.index;
   part_bytes_ = std::max(part_bytes_, idle ? kIdleFactor * tick_part_bytes_ : tick_part_bytes_);
   retry_due_ = true;
   if (disk_full_) HandOver();
+  TickSenders();
+  catch_up_->Tick(CatchUpBound());
+  const bool has_shrunk = schedule_.HasStateShrunk(storage_->LogBytesAfter(Index()));
+  shrunk_ticks_ = has_shrunk ? shrunk_ticks_ + 1 : 0;
+}
+
+void Replica::TickSenders() {
   const ProgressMap& members = node_->progress();
+  const int election_ticks = node_->config().election_ticks;
   for (auto stream = senders_.begin(); stream != senders_.end();) {
     const NodeId follower = stream->first;
     SnapshotSender& sender = stream->second;
     const auto progress = members.find(follower);
-    const bool wanted =
-        progress != members.end() && progress->second.pending_snapshot() == sender.index();
-    if (wanted && sender.Tick() < node_->config().election_ticks) {
+    const bool wanted = node_->role() == Role::kLeader && progress != members.end() &&
+                        progress->second.pending_snapshot() == sender.index();
+    // To begin again may mean to begin with a newer snapshot, and to lose all that has arrived.
+    const bool is_worth_waiting =
+        sender.arrived() > 0 && sender.index().Next() >= storage_->FirstIndex();
+    const int timeouts = sender.Tick() / election_ticks;
+    if (wanted && !sender.has_failed() && timeouts < (is_worth_waiting ? kCatchUpTimeouts : 1)) {
       ++stream;
       continue;
     }
@@ -116,6 +150,11 @@ void Replica::Tick() {
     // The leader begins again when it hears from the follower.
     if (wanted) node_->ReportSnapshot(follower, false);
   }
+}
+
+uint64_t Replica::CatchUpBound() const {
+  if (catch_up_bytes_ == 0 || HasBug(Bug::kLogNotKept)) return 0;
+  return std::max(catch_up_bytes_, 2 * schedule_.size());
 }
 
 void Replica::HandOver() {
@@ -148,15 +187,58 @@ Status Replica::Receive(const Message& message) {
   if (message.type == MessageType::kProp && disk_full_) {
     return Status(StatusCode::kProposalDropped);
   }
+  if (message.type == MessageType::kProp && HoldsProposals()) {
+    std::vector<Bytes> batch;
+    for (const Entry& entry : message.entries) {
+      if (entry.type == EntryType::kNormal) batch.push_back(entry.data);
+    }
+    const bool is_data = !batch.empty() && batch.size() == message.entries.size();
+    if (is_data) return Hold(message.from, std::move(batch));
+  }
   return node_->Step(message);
 }
 
-Status Replica::Propose(Bytes data) {
-  return disk_full_ ? Status(StatusCode::kNoSpace) : node_->Propose(std::move(data));
-}
+Status Replica::Propose(Bytes data) { return ProposeBatch({&data, 1}); }
 
 Status Replica::ProposeBatch(std::span<const Bytes> batch) {
-  return disk_full_ ? Status(StatusCode::kNoSpace) : node_->ProposeBatch(batch);
+  if (disk_full_) return Status(StatusCode::kNoSpace);
+  if (HoldsProposals()) return Hold(node_->id(), {batch.begin(), batch.end()});
+  return node_->ProposeBatch(batch);
+}
+
+Status Replica::Hold(NodeId proposer, std::vector<Bytes> batch) {
+  RAFT_CHECK(!batch.empty());
+  // Those of an earlier term are lost, and this one is not to be lost with them.
+  if (held_term_ != node_->term()) held_ = {};
+  held_term_ = node_->term();
+  if (node_->role() != Role::kLeader) return node_->ProposeBatch(batch);
+  const uint64_t limit = node_->config().max_uncommitted_bytes;
+  const uint64_t taken = node_->uncommitted_bytes() + held_.bytes();
+  const bool is_full = limit != 0 && taken > 0 && taken + SizeOf(batch) > limit;
+  if (is_full || node_->transferee() != kNoNode) return Status(StatusCode::kProposalDropped);
+  held_.Add(proposer, std::move(batch), now_ticks_);
+  return Status::Ok();
+}
+
+void Replica::ReleaseProposals() {
+  if (held_.empty()) return;
+  if (node_->role() != Role::kLeader || held_term_ != node_->term()) held_ = {};
+  // If the transfer fails, they are still to be appended.
+  if (node_->transferee() != kNoNode) return;
+  const uint64_t longest = kHoldTimeouts * static_cast<uint64_t>(node_->config().election_ticks);
+  while (true) {
+    const bool is_free = catch_up_->HasCredit() || held_.bytes() > CatchUpBound() / 4;
+    const std::optional<std::vector<Bytes>> batch =
+        held_.Take(is_free ? now_ticks_ : now_ticks_ - std::min(longest, now_ticks_));
+    if (!batch.has_value()) return;
+    catch_up_->Spend(SizeOf(*batch));
+    static_cast<void>(node_->ProposeBatch(*batch));
+  }
+}
+
+void Replica::ReportUnreachable(NodeId node) {
+  node_->ReportUnreachable(node);
+  catch_up_->ReportUnreachable(node);
 }
 
 Status Replica::ProposeMembershipChange(const MembershipChange& change) {
@@ -165,6 +247,12 @@ Status Replica::ProposeMembershipChange(const MembershipChange& change) {
 
 Status Replica::Work() {
   if (const Status status = ReceivePieces(); !status.ok()) return status;
+  catch_up_->Follow();
+  ReleaseProposals();
+  if (const Status status = storage_->KeepLogAfter(catch_up_->KeptAfter()); !status.ok()) {
+    return status;
+  }
+  if (const Status status = Reclaim(); !status.ok()) return status;
   const bool idle = !node_->HasReady();
   do {
     while (node_->HasReady()) {
@@ -186,7 +274,8 @@ Status Replica::Work() {
   // One that was sent in part must not change, so there is never a second one of the same entry.
   const bool has_news = applied_.index > storage_->snapshot().index;
   if (HasWork()) return ContinueSnapshot();
-  const bool begins = snapshot_due_ && has_news && snapshot_pause_ticks_ == 0;
+  const bool begins =
+      (snapshot_due_ || schedule_.HasLogGrown()) && has_news && snapshot_pause_ticks_ == 0;
   if (begins && saver_ == nullptr) return BeginSnapshot();
   if (!idle || quiet_ticks_ < kQuietTicks) return Status::Ok();
   const Status status = storage_->Note();
@@ -215,20 +304,21 @@ Status Replica::ReceivePieces() {
 
 void Replica::SendPieces() {
   for (auto& [follower, sender] : senders_) {
-    if (!sender.IsDue()) continue;
-    Message piece;
-    const Status status = sender.Next(&piece);
-    // A sender that fails gets no further, and ends by that. The next one has a new snapshot if
-    // this one is damaged.
-    if (status.ok()) application_->Send(piece);
-    if (status.code() == StatusCode::kCorruption) {
-      storage_->ReportDamage(sender.index());
-      snapshot_due_ = true;
+    while (sender.IsDue()) {
+      Message piece;
+      const Status status = sender.Next(&piece);
+      if (status.ok()) application_->Send(piece);
+      // The next sender has a new snapshot.
+      if (status.code() == StatusCode::kCorruption) {
+        storage_->ReportDamage(sender.index());
+        snapshot_due_ = true;
+      }
     }
   }
 }
 
 void Replica::Distribute(const Ready& ready) {
+  std::vector<NodeId> unnamed;
   for (const Message& message : ready.messages) {
     if (message.to == kAppendThread) {
       writes_.push_back(message);
@@ -236,13 +326,22 @@ void Replica::Distribute(const Ready& ready) {
       applies_.push_back(message);
     } else if (message.type == MessageType::kSnap) {
       senders_.erase(message.to);
+      if (!message.snapshot->membership.Contains(message.to)) {
+        unnamed.push_back(message.to);
+        continue;
+      }
       senders_.try_emplace(message.to, message, snapshot_piece_bytes_, storage_.get(),
-                           NewSendWindow(node_->config()));
+                           node_->config());
     } else {
       application_->Send(message);
     }
   }
   reads_.insert(reads_.end(), ready.read_states.begin(), ready.read_states.end());
+  // A node that joins can begin only with a snapshot that names it.
+  for (const NodeId node : unnamed) {
+    node_->ReportSnapshot(node, false);
+    if (!storage_->Initial().membership.Contains(node)) RequestSnapshot();
+  }
 }
 
 Status Replica::Write() {
@@ -329,19 +428,23 @@ void Replica::Apply() {
         MembershipChange change;
         const Status decoded = DecodeChange(entry.data.view(), &change);
         RAFT_CHECK(decoded.ok(), decoded.message());
-        membership_ = node_->ApplyMembershipChange(change);
+        const ConfState before = std::exchange(membership_, node_->ApplyMembershipChange(change));
         application_->ApplyMembershipChange(change, membership_);
-        // A node that joins can begin only with a snapshot that names it.
-        snapshot_due_ = true;
+        // The new member will need one in a moment; see Distribute.
+        const bool adds = std::any_of(change.steps.begin(), change.steps.end(), [&](auto step) {
+          return membership_.Contains(step.node) && !before.Contains(step.node);
+        });
+        snapshot_due_ |=
+            (adds && node_->role() == Role::kLeader) || HasBug(Bug::kSnapshotPerChange);
         membership_changed_ = true;
       } else if (!entry.data.empty()) {
         application_->Apply(entry);
       }
       applied_ = {entry.term, entry.index};
-      applied_bytes_ += entry.EncodedSize();
+      schedule_.Applied(entry.EncodedSize());
       part_bytes_ += kPartsToLog * static_cast<int64_t>(entry.EncodedSize());
     }
-    snapshot_due_ |= applied_bytes_ >= std::max(snapshot_bytes_, snapshot_size_);
+    schedule_.Measured(application_->StateBytes());
     Deliver(applies_.front().responses);
   }
 }
@@ -367,10 +470,36 @@ void Replica::AnswerReads() {
   });
 }
 
+Status Replica::Reclaim() {
+  const int election_ticks = node_->config().election_ticks;
+  if (shrunk_ticks_ / election_ticks >= kShrunkTimeouts) {
+    shrunk_ticks_ = 0;
+    schedule_.Reclaims();
+    // It would hold what was deleted.
+    snapshot_due_ |= saver_ != nullptr;
+    DropSnapshot();
+    const Status status = storage_->StartSegment();
+    if (!status.ok() && status.code() != StatusCode::kNoSpace) return status;
+    reclaiming_ = {.wanted = std::max(storage_->LastIndex(), snapshot_index().Next())};
+  }
+  if (!reclaiming_.has_value() || saver_ != nullptr) return Status::Ok();
+  if (snapshot_index() >= reclaiming_->wanted) {
+    reclaiming_->wanted = snapshot_index().Next();
+    if (--reclaiming_->snapshots_left == 0) reclaiming_.reset();
+  } else if (applied_.index >= reclaiming_->wanted) {
+    snapshot_due_ = true;
+  } else if (now_ticks_ >= next_nudge_ticks_ && node_->leader() != kNoNode) {
+    // No two snapshots end at the same entry, and clients may write no other.
+    next_nudge_ticks_ = now_ticks_ + static_cast<uint64_t>(election_ticks);
+    static_cast<void>(Propose(Bytes()));
+  }
+  return Status::Ok();
+}
+
 Status Replica::BeginSnapshot() {
   receiver_->GiveUp(node_->term(), applied_.index);
   snapshot_due_ = false;
-  applied_bytes_ = 0;
+  schedule_.Begun();
   part_bytes_ = std::max<int64_t>(tick_part_bytes_ / kFirstFraction, 1);
   Status status = storage_->StartSnapshot({applied_, membership_}, &writer_);
   if (status.ok()) saver_ = application_->BeginSave(writer_.get());
@@ -393,8 +522,9 @@ Status Replica::ContinueSnapshot() {
 
 Status Replica::EndSnapshot(Status status) {
   saver_ = nullptr;
-  if (status.ok()) snapshot_size_ = writer_->size();
+  const uint64_t size = status.ok() ? writer_->size() : 0;
   if (status.ok()) status = storage_->FinishSnapshot(std::move(writer_));
+  if (status.ok()) schedule_.Finished(size);
   writer_ = nullptr;
   if (status.code() != StatusCode::kNoSpace) return status;
   // Until then the log just goes on growing.

@@ -29,7 +29,10 @@
 #include <vector>
 
 #include "raft-core/node.h"
+#include "raft-storage/catch_up.h"
 #include "raft-storage/durable_storage.h"
+#include "raft-storage/held_proposals.h"
+#include "raft-storage/snapshot_schedule.h"
 #include "raft-storage/snapshot_stream.h"
 #include "raft-storage/state_saver.h"
 
@@ -58,8 +61,8 @@ class Application {
   // Replaces the state by that of a snapshot. An empty one stands for the state of a new group.
   // Errors: those of the reader.
   virtual Status Restore(SnapshotReader* reader) = 0;
-  // About how large the state is; asked once per tick. If it says so, the space of deleted data
-  // returns soon, and not only when the log has grown by as much.
+  // About how many bytes the state has, which must be quick to tell. With it, the space of deleted
+  // data returns soon, and not only when the log has grown by as much.
   virtual uint64_t StateBytes() const { return 0; }
 };
 
@@ -74,13 +77,19 @@ struct ReplicaOptions {
   // A snapshot is made whenever entries of so many bytes have been applied, or of the last
   // snapshot's size, if that is more. So all snapshots together take about as much writing as the
   // log, however large the state grows, and the files up to six times as much space as the state.
+  // From 4 MiB on, a node's first snapshot comes earlier, so that the nodes do not all start at
+  // once.
   uint64_t snapshot_bytes = 16 << 20;
-  // Snapshots are sent in pieces of so many bytes, at least 1, one for each round trip. Other
-  // messages may have to wait behind one.
+  // Snapshots are sent in pieces of so many bytes, at least 1: up to 16 at a time, as far as the
+  // link is fast enough. Other messages may have to wait behind one.
   size_t snapshot_piece_bytes = 256 << 10;
   // A snapshot that is written in parts grows by so many bytes in each tick at least, and by four
   // times as many while nothing is applied. At least 1.
   size_t snapshot_tick_bytes = 1 << 20;
+  // For a follower that is behind, a leader keeps so many bytes of the log, or twice the last
+  // snapshot's size, if that is more. As a last resort it slows the writers, by holding proposals
+  // back for up to two election timeouts; see catch_up.h. 0: neither. Unset: 16 * snapshot_bytes.
+  std::optional<uint64_t> catch_up_bytes = std::nullopt;
 };
 
 class Replica {
@@ -104,6 +113,8 @@ class Replica {
   // REQUIRES: not empty.
   Status ProposeBatch(std::span<const Bytes> batch);
   Status ProposeMembershipChange(const MembershipChange& change);
+  // As Node::ReportUnreachable; writers no longer wait for that node to catch up.
+  void ReportUnreachable(NodeId node);
   // Asks for Application::Read with this context. It may never come; ask again after a while.
   void ReadIndex(Bytes context) { node_->ReadIndex(std::move(context)); }
 
@@ -123,6 +134,9 @@ class Replica {
   const LogPosition& applied() const { return applied_; }
   // The last entry in the latest snapshot.
   Index snapshot_index() const { return storage_->snapshot().index; }
+  // Whether this leader slows the writers for a follower, and how many bytes it holds back.
+  bool slows_writers() const { return catch_up_->SlowsWriters(); }
+  uint64_t held_bytes() const { return held_.bytes(); }
   // Whether a snapshot is being made in parts.
   bool is_saving() const { return saver_ != nullptr; }
   // Opens the latest snapshot, which stays readable when a newer one replaces it. Errors: as
@@ -134,17 +148,24 @@ class Replica {
   Node* node() { return node_.get(); }
 
  private:
-  Replica(const ReplicaOptions& options, Application* application)
-      : snapshot_bytes_(options.snapshot_bytes),
-        snapshot_piece_bytes_(options.snapshot_piece_bytes),
-        // Four times as much has to fit, and what the log adds to that.
-        tick_part_bytes_(static_cast<int64_t>(
-            std::min<uint64_t>(options.snapshot_tick_bytes, uint64_t{1} << 60))),
-        application_(application) {}
+  // The space of deleted data returns with a new segment and two snapshots that come after it.
+  struct Reclaiming {
+    // The next snapshot has to reach this entry.
+    Index wanted;
+    int snapshots_left = 2;
+  };
+
+  Replica(const ReplicaOptions& options, Application* application, RandomSource* random);
   // Installs the latest snapshot in the state machine.
   Status Restore();
   // Makes another node the leader if this one holds up the group.
   void HandOver();
+  void TickSenders();
+  // The bound of catch_up_bytes.
+  uint64_t CatchUpBound() const;
+  bool HoldsProposals() const { return !held_.empty() || catch_up_->SlowsWriters(); }
+  Status Hold(NodeId proposer, std::vector<Bytes> batch);
+  void ReleaseProposals();
   Status ReceivePieces();
   void SendPieces();
   void Distribute(const Ready& ready);
@@ -156,6 +177,7 @@ class Replica {
   void Apply();
   void Deliver(const std::vector<Message>& responses);
   void AnswerReads();
+  Status Reclaim();
   Status BeginSnapshot();
   // Writes the next part, and all there is to do after the last one.
   Status ContinueSnapshot();
@@ -163,18 +185,20 @@ class Replica {
   // Gives up the snapshot that is being made.
   void DropSnapshot();
 
-  const uint64_t snapshot_bytes_;
-  // The size of the last snapshot.
-  uint64_t snapshot_size_ = 0;
+  const uint64_t catch_up_bytes_;
   const size_t snapshot_piece_bytes_;
   const int64_t tick_part_bytes_;
   Application* const application_;
   std::unique_ptr<DurableStorage> storage_;
   std::unique_ptr<Node> node_;
   // Snapshots on their way to followers, and from the leader; kSnap messages that wait for Work.
-  std::map<NodeId, SnapshotSender> senders_;
+  CatchUp::Senders senders_;
   std::optional<SnapshotReceiver> receiver_;
   std::vector<Message> pieces_;
+  std::optional<CatchUp> catch_up_;
+  HeldProposals held_;
+  Term held_term_;
+  uint64_t now_ticks_ = 0;
   // Storage work of the node, oldest first.
   std::deque<Message> writes_;
   std::deque<Message> applies_;
@@ -189,8 +213,11 @@ class Replica {
   ConfState membership_;
   // Whether the log has yet to say that a membership change is committed.
   bool membership_changed_ = false;
-  // Applied since the last snapshot.
-  uint64_t applied_bytes_ = 0;
+  SnapshotSchedule schedule_;
+  // For how many ticks the state has been much smaller than the files.
+  int shrunk_ticks_ = 0;
+  std::optional<Reclaiming> reclaiming_;
+  uint64_t next_nudge_ticks_ = 0;
   bool snapshot_due_ = false;
   int snapshot_pause_ticks_ = 0;
   // The snapshot that is being made in parts, if there is one.
@@ -198,8 +225,8 @@ class Replica {
   std::unique_ptr<StateSaver> saver_;
   // So much of it may be written now. The log has to become durable meanwhile.
   int64_t part_bytes_ = 0;
-  // As applied_bytes_ was at the last tick.
-  uint64_t applied_before_ = 0;
+  // The last entry in the state at the last tick.
+  Index applied_before_;
 };
 
 }  // namespace raft

@@ -167,6 +167,15 @@ Status SnapshotReader::Open(Env* env, const std::string& directory, Index index,
   return status;
 }
 
+uint64_t SnapshotReader::Size() const {
+  uint64_t size = 0;
+  std::string last;
+  for (uint64_t step = uint64_t{1} << 40; step > 0; step /= 2) {
+    if (file_->Read(size + step - 1, 1, &last).ok() && !last.empty()) size += step;
+  }
+  return size;
+}
+
 Status SnapshotReader::Read(std::string* chunk) {
   std::string header;
   Status status = file_->Read(offset_, kChunkHeaderSize, &header);

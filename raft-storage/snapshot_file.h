@@ -80,6 +80,8 @@ class SnapshotReader {
   Status Read(std::string* chunk);
   // How many bytes of the snapshot have been read.
   uint64_t offset() const { return offset_; }
+  // How many it has, found without reading them. Less if some cannot be read.
+  uint64_t Size() const;
 
  private:
   SnapshotReader(std::unique_ptr<File> file, std::string path)

@@ -4,13 +4,14 @@
 //   kSnap, offset 0, few data  →  begins a file
 //                              ←  kSnapResp, offset: how many bytes have arrived
 //   kSnap, offset n, data      →  appended
+//   kSnap, offset m, data      →  …
 //                              ←  …
-//   kSnap, offset n, no data   →  that was all: the file is durable, and Raft installs the snapshot
+//   kSnap, offset z, no data   →  that was all: the file is durable, and Raft installs the snapshot
 //
-// One piece is under way at a time. Any may be lost, repeated or late: a receiver takes only what
-// follows on what it has, and a sender goes on only when more has arrived. A sender that gets no
-// further is given up; the next one begins with the first piece, and the answer to that tells where
-// to go on. A receiver that was started again begins again.
+// As many pieces are under way as the link carries without delaying heartbeats. Any may be lost,
+// repeated or late: a receiver writes only what follows on what it has. A sender that gets no
+// further sends a small piece again, and the answer to that tells where to go on. A receiver that
+// was started again has nothing, and the sender gives up.
 //
 // Equal states of different nodes need not be equal in bytes. So the pieces of one stream are those
 // of one snapshot sent in one term, which has one leader.
@@ -19,55 +20,80 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
+#include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 
+#include "raft-core/config.h"
 #include "raft-core/message.h"
 #include "raft-core/send_window.h"
 #include "raft-storage/durable_storage.h"
 
 namespace raft {
 
+// No more pieces of a snapshot are under way.
+inline constexpr size_t kMaxPiecesInFlight = 16;
+
 class SnapshotSender {
  public:
   // `message` is the kSnap message that Raft wants to send; its snapshot has no data. The storage
-  // is borrowed. A send window makes pieces smaller if the link is slow.
+  // is borrowed. With adaptive flow control, pieces are smaller if the link is slow.
   SnapshotSender(Message message, size_t piece_bytes, const DurableStorage* storage,
-                 std::optional<SendWindow> window = std::nullopt)
+                 const Config& config = {})
       : message_(std::move(message)),
         piece_bytes_(piece_bytes),
         storage_(storage),
-        window_(window) {}
+        election_ticks_(config.election_ticks),
+        adapts_pieces_(config.adaptive_flow_control),
+        window_(static_cast<uint64_t>(config.election_ticks)) {}
 
   // The snapshot's index.
   Index index() const { return message_.snapshot->index; }
+  // How many bytes have arrived.
+  uint64_t arrived() const { return arrived_; }
+  // Whether the sender is of no use any more.
+  bool has_failed() const { return failed_; }
   // Whether there is a piece to send.
-  bool IsDue() const { return due_; }
+  bool IsDue() const;
   // Sets *piece to the next piece. Errors: kSnapshotOutOfDate if the storage has a newer snapshot;
-  // as SnapshotReader. The sender is of no use then.
+  // as SnapshotReader. The sender has failed then.
   Status Next(Message* piece);
   // Takes a kSnapResp message from the follower.
   void Take(const Message& answer);
   // A tick has passed. Returns how many have since more of the snapshot arrived.
-  int Tick() { return ++idle_ticks_; }
+  int Tick();
 
  private:
-  // Reads up to where the receiver is, and one piece more.
-  Status Read();
+  struct Sent {
+    uint64_t end = 0;
+    uint64_t ticks = 0;
+    // The bytes that were under way then, its own included.
+    uint64_t flight_bytes = 0;
+  };
+
+  // Fills the buffer from what has arrived up to `end`, or to the end of the state.
+  Status Read(uint64_t end);
 
   const Message message_;
   const size_t piece_bytes_;
   const DurableStorage* const storage_;
-  std::optional<SendWindow> window_;
+  const int election_ticks_;
+  const bool adapts_pieces_;
+  SendWindow window_;
   std::unique_ptr<SnapshotReader> reader_;
-  // Where the piece under way begins, and where the next one does.
-  uint64_t offset_ = 0;
-  uint64_t next_offset_ = 0;
-  // Part of the state from offset_ on.
+  // Part of the state, from buffer_offset_ on.
   std::string buffer_;
-  bool due_ = true;
+  uint64_t buffer_offset_ = 0;
+  bool is_read_ = false;
+  uint64_t arrived_ = 0;
+  // The pieces under way, oldest first.
+  std::deque<Sent> sent_;
+  // Whether to ask how much has arrived.
+  bool asks_ = true;
+  bool failed_ = false;
+  uint64_t now_ticks_ = 0;
   int idle_ticks_ = 0;
 };
 
@@ -88,12 +114,18 @@ class SnapshotReceiver {
   // The leader's term, and the snapshot's index. Later ones take over from earlier ones.
   using Stream = std::pair<Term, Index>;
 
+  // Writes what follows on what has arrived.
+  Status Write(uint64_t offset, const Bytes& data);
+  void Drop();
+
   DurableStorage* const storage_;
   // Null if nothing is being received.
   std::unique_ptr<SnapshotWriter> writer_;
   Stream stream_;
   // How many bytes of the state have arrived.
   uint64_t size_ = 0;
+  // Pieces that have overtaken others, by their offsets.
+  std::map<uint64_t, Bytes> early_;
 };
 
 }  // namespace raft

@@ -17,20 +17,23 @@ using raft::NodeId;
 using raft::Status;
 using raft::StatusCode;
 
-// What a follower has not acknowledged takes memory on the leader.
-constexpr uint64_t kMaxInflightBytes = 16 << 20;
 // Entries proposed together travel together.
 constexpr size_t kMaxBatchBytes = 4 << 20;
 // What this node has proposed and not seen take effect. The rest waits here: it would only make the
 // group slower, or be dropped by the connection to the leader.
 constexpr size_t kMaxProposed = 100'000;
-constexpr size_t kMaxProposedBytes = 32 << 20;
-// What a leader holds for all nodes while a majority cannot store it, for lack of space say.
-constexpr uint64_t kMaxUncommittedBytes = 256 << 20;
+// The log that a leader keeps for a follower, however small --snapshot-bytes is.
+constexpr uint64_t kCatchUpBytes = 256 << 20;
 // Between two requests for the same thing.
 constexpr uint64_t kAskAgainTicks = 10;
 // Begins the first word of a node's description. Further words are for later versions.
 constexpr std::string_view kMaxMemory = "max-memory=";
+
+// A buffer's share of --max-memory, between 1 MiB and `most` bytes.
+uint64_t ShareOfMemory(const Options& options, uint64_t fraction, uint64_t most) {
+  if (options.max_memory == 0) return most;
+  return std::clamp<uint64_t>(options.max_memory / fraction, 1 << 20, most);
+}
 
 raft::ReplicaOptions ReplicaOptionsFrom(const Options& options) {
   raft::ReplicaOptions replica;
@@ -38,7 +41,10 @@ raft::ReplicaOptions ReplicaOptionsFrom(const Options& options) {
   replica.config.election_ticks = static_cast<int>(options.election_ticks);
   replica.config.pre_vote = options.pre_vote;
   replica.config.check_quorum = options.check_quorum;
-  replica.config.max_inflight_bytes = kMaxInflightBytes;
+  // What a follower has not acknowledged takes memory on the leader.
+  replica.config.max_inflight_bytes = ShareOfMemory(options, 32, 16 << 20);
+  replica.log.memory_bytes = ShareOfMemory(options, 16, 32 << 20);
+  replica.catch_up_bytes = kCatchUpBytes;
   replica.config.adaptive_flow_control = true;
   replica.snapshot_bytes = options.snapshot_bytes;
   for (const auto& [id, endpoint] : options.peers) replica.first_members.voters.push_back(id);
@@ -65,6 +71,8 @@ Member::Member(const Options& options, raft::Env* env, Descriptor listener, uint
                  std::move(listener), this, random, logger),
       thrift_(&transport_),
       patience_ticks_(std::max<uint64_t>(options.request_timeout_ms / options.tick_ms, 1)),
+      max_proposed_bytes_(ShareOfMemory(options, 32, 32 << 20)),
+      max_uncommitted_bytes_(ShareOfMemory(options, 8, 128 << 20)),
       forwarding_(options.election_ticks) {}
 
 Status Member::Open(const Options& options, raft::Env* env, Descriptor listener,
@@ -95,16 +103,20 @@ void Member::Begin() {
   raft::MembershipChange change;
   change.steps = {{raft::MembershipChangeType::kUpdate, options_.id}};
   change.context = raft::Bytes(OwnAddress().ToLine());
-  const Wish known = {
-      [this] {
-        const MemberAddress* const found = addresses_.Find(options_.id);
-        return found != nullptr && *found == OwnAddress();
-      },
-      [this, change] {
-        if (leader() != raft::kNoNode && membership().Members().Contains(options_.id)) {
-          static_cast<void>(replica_->ProposeMembershipChange(change));
-        }
-      }};
+  // Until it has applied an entry of the leader's term, its table may be old, and it would not see
+  // a change take effect either.
+  const auto is_current = [this] {
+    return leader() != raft::kNoNode && replica_->applied().term == replica_->node()->term();
+  };
+  const Wish known = {[this, is_current] {
+                        const MemberAddress* const found = addresses_.Find(options_.id);
+                        return is_current() && found != nullptr && *found == OwnAddress();
+                      },
+                      [this, is_current, change] {
+                        if (is_current() && membership().Members().Contains(options_.id)) {
+                          static_cast<void>(replica_->ProposeMembershipChange(change));
+                        }
+                      }};
   wishes_.push_back({0, known, ~uint64_t{0}, 0});
   // Who was removed does not ask again. Files of a new node may be what was left of another's, and
   // tell of a cluster that it does not belong to yet.
@@ -114,6 +126,7 @@ void Member::Begin() {
   const Wish admitted = {[this] {
                            const auto& members = membership();
                            return members.voters.Members().Contains(options_.id) ||
+                                  addresses_.removed().Contains(options_.id) ||
                                   (options_.learner && members.learners.Contains(options_.id));
                          },
                          [this] { transport_.SendJoin(leader(), OwnAddress().ToLine()); }};
@@ -209,7 +222,7 @@ void Member::Expire() {
 Status Member::Work() {
   if (!failure_.ok()) return failure_;
   for (const NodeId node : transport_.TakeUnreachable()) {
-    replica_->node()->ReportUnreachable(node);
+    replica_->ReportUnreachable(node);
     leader_unreachable_ |= node == leader();
   }
   ProposeWrites();
@@ -236,9 +249,9 @@ std::optional<std::chrono::steady_clock::time_point> Member::next_work() const {
 }
 
 bool Member::HasRoomForWrites() const {
-  return proposed_ < kMaxProposed && proposed_bytes_ < kMaxProposedBytes &&
+  return proposed_ < kMaxProposed && proposed_bytes_ < max_proposed_bytes_ &&
          (IsLeader() || proposed_bytes_ < forwarding_.limit()) &&
-         replica_->node()->uncommitted_bytes() < kMaxUncommittedBytes;
+         replica_->node()->uncommitted_bytes() < max_uncommitted_bytes_;
 }
 
 Member::PendingWrite Member::TakeFirstWrite() {
@@ -482,9 +495,11 @@ void Member::TakeMessage(const raft::Message& message) {
   if (message.type == raft::MessageType::kProp || message.type == raft::MessageType::kReadIndex) {
     thrift_.Hear(message.from);
   }
-  // Whoever passes on what clients ask for tries again.
+  // Whoever passes on what clients ask for tries again. This node's own writes stop sooner, since
+  // they lose nothing by waiting.
   if (message.type == raft::MessageType::kProp &&
-      replica_->node()->uncommitted_bytes() >= kMaxUncommittedBytes) {
+      replica_->node()->uncommitted_bytes() + replica_->held_bytes() >=
+          2 * max_uncommitted_bytes_) {
     return;
   }
   const Status status = replica_->Receive(message);
@@ -554,7 +569,9 @@ void Member::Propose(raft::MembershipChange change) {
 void Member::UpdatePeers() {
   const raft::NodeSet members = membership().Members();
   // Whoever admitted this node is a member too.
-  if (members.Contains(options_.id)) transport_.SetAddresses(raft::kNoNode, {});
+  if (members.Contains(options_.id) || addresses_.removed().Contains(options_.id)) {
+    transport_.SetAddresses(raft::kNoNode, {});
+  }
   for (const NodeId id : addresses_.removed()) transport_.SetAddresses(id, {});
   for (const NodeId id : members) {
     if (id == options_.id) continue;
