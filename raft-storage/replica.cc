@@ -31,6 +31,8 @@ constexpr int kQuietTicks = 3;
 // small before its space is given back, as one that fills again would need it again.
 constexpr uint64_t kHoldTimeouts = 2;
 constexpr int kShrunkTimeouts = 2;
+// How long a leader then waits for its followers.
+constexpr uint64_t kFollowerTimeouts = 10;
 
 // Sizes beyond this are as good as unlimited, and a few of them can be added.
 constexpr uint64_t kMostBytes = uint64_t{1} << 56;
@@ -91,7 +93,6 @@ Status Replica::Open(Env* env, const std::string& directory, const ReplicaOption
   if (status.ok() && storage->snapshot().index > Index()) status = opened->Restore();
   if (!status.ok()) return status;
 
-  opened->schedule_.FoundOlder(storage->OlderSnapshotBytes());
   config.applied = opened->applied_.index;
   opened->node_ = std::make_unique<Node>(config, storage, random, logger);
   opened->receiver_.emplace(storage);
@@ -125,6 +126,10 @@ void Replica::Tick() {
   if (disk_full_) HandOver();
   TickSenders();
   catch_up_->Tick(CatchUpBound());
+  // Not at the start, which an unreadable spare must neither delay nor prevent.
+  if (now_ticks_ == static_cast<uint64_t>(node_->config().election_ticks)) {
+    schedule_.FoundOlder(storage_->OlderSnapshotBytes());
+  }
   const bool has_shrunk = schedule_.HasStateShrunk(storage_->LogBytesAfter(Index()));
   shrunk_ticks_ = has_shrunk ? shrunk_ticks_ + 1 : 0;
 }
@@ -485,9 +490,16 @@ Status Replica::Reclaim() {
   if (!reclaiming_.has_value() || saver_ != nullptr) return Status::Ok();
   if (snapshot_index() >= reclaiming_->wanted) {
     reclaiming_->wanted = snapshot_index().Next();
+    reclaiming_->patience_ticks =
+        now_ticks_ + kFollowerTimeouts * static_cast<uint64_t>(election_ticks);
     if (--reclaiming_->snapshots_left == 0) reclaiming_.reset();
   } else if (applied_.index >= reclaiming_->wanted) {
-    snapshot_due_ = true;
+    // The second one drops the log up to the first, which a follower may be about to receive.
+    const ProgressMap& members = node_->progress();
+    snapshot_due_ |= node_->role() != Role::kLeader || now_ticks_ >= reclaiming_->patience_ticks ||
+                     std::all_of(members.begin(), members.end(), [this](const auto& member) {
+                       return member.second.match() >= snapshot_index();
+                     });
   } else if (now_ticks_ >= next_nudge_ticks_ && node_->leader() != kNoNode) {
     // No two snapshots end at the same entry, and clients may write no other.
     next_nudge_ticks_ = now_ticks_ + static_cast<uint64_t>(election_ticks);

@@ -153,6 +153,7 @@ class Replica {
     // The next snapshot has to reach this entry.
     Index wanted;
     int snapshots_left = 2;
+    uint64_t patience_ticks = 0;
   };
 
   Replica(const ReplicaOptions& options, Application* application, RandomSource* random);

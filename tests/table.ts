@@ -401,6 +401,8 @@ const browser = [
     'raftd-chromium',
     { ...durability, env: { BACKTAB_TEST_BROWSER: 'chromium' } },
     slow('raft-wasm/jepsen', RAFTD),
+    slow('raft-wasm/snapshot-in-tabs', RAFTD, { cores: 2, seconds: 60 }),
+    long('raft-wasm/sustained-load', RAFTD, { cores: 2, seconds: 720 }),
   ),
   node('raftd-firefox', inFirefox, slow('raft-wasm/jepsen', RAFTD)),
   node(
@@ -602,6 +604,8 @@ const integration = [
     basic('raft-wasm/raftd', RAFTD),
     slow('raft-wasm/access', 'raft-wasm'),
     slow('raft-wasm/{jepsen,slow-link} raft-sim/simulate', RAFT, { cores: 1 }),
+    slow('raft-wasm/{large-state,upgrade}', RAFTD, { cores: 1, seconds: 90 }),
+    slow('raft-wasm/sustained-load', RAFTD, { cores: 2, seconds: scaled(60, 660) }),
     slow('raft-wasm/tests/redis/suite', 'raft-wasm/redis', { cores: 1 }),
   ),
   node(
