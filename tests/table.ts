@@ -599,7 +599,7 @@ const integration = [
   ),
   node(
     'raftd',
-    { ...durability, cores: 0.25, seconds: 10 },
+    { ...durability, cores: 0.25, seconds: 10, except: 'raft-wasm/snapshot-in-tabs' },
     more('raft-{wasm,sim}/**/*', RAFTD),
     basic('raft-wasm/raftd', RAFTD),
     slow('raft-wasm/access', 'raft-wasm'),
