@@ -44,7 +44,7 @@ Status Database::Apply(raft::Index index, std::string_view data, Applied* applie
   if (const Status status = request_.Decode(data); !status.ok()) return status;
   const RequestHeader& header = request_.header();
   time_ms_ = std::max(time_ms_, header.time_ms);
-  keys_.Free(time_ms_, std::max(kMinFreed, data.size()));
+  keys_.Free(time_ms_, std::max(kMinFreed, request_.argument_count()));
 
   const bool own = header.origin == origin_;
   if (own) applied->ticket = header.ticket;
@@ -284,7 +284,7 @@ bool Database::ExecuteCommand(Call* call, const Replies& replies) {
   }
   const size_t size_before = replies.text == nullptr ? 0 : replies.text->size();
   size_t limit = writes ? replies.limit_for_writes : replies.limit;
-  if (LeavesStrings(*command)) limit = std::min(limit, kMaxReplySize);
+  if (limit > kMaxReplySize && LeavesStrings(*command)) limit = kMaxReplySize;
   if (replies.excess == Replies::Excess::kReplaceStrings) {
     writer.set_limit_for_strings(limit);
   } else {

@@ -13,8 +13,8 @@ constexpr uint64_t kPartBytes = 64 << 10;
 constexpr size_t kMinSharedSize = 64;
 // A copy of a key up to this size takes little more memory than freezing it.
 constexpr uint64_t kMostCopiedBytes = 4096;
-// Commands write nothing while the saver retains less than this.
-constexpr uint64_t kHarmlessBytes = 1 << 20;
+// Commands write nothing while the saver retains less than this fraction of the limit.
+constexpr uint64_t kHarmlessFraction = 16;
 // Otherwise the snapshot is complete when they have allocated a quarter of its size.
 constexpr uint64_t kWrittenPerAllocated = 4;
 
@@ -45,7 +45,6 @@ bool DatabaseSaver::Backlog::Write(PartWriter* part) {
 DatabaseSaver::DatabaseSaver(Keyspace* keys, uint64_t now_ms, raft::SnapshotWriter* writer)
     : keys_(keys),
       now_ms_(now_ms),
-      initial_bytes_(keys->bytes()),
       epoch_(keys->Observe(this)),
       sink_(writer),
       table_(&keys->table()),
@@ -156,12 +155,11 @@ void DatabaseSaver::OfferKeys(Table<Object>* keys, uint64_t bytes) {
 }
 
 void DatabaseSaver::MakeRoom(uint64_t bytes, uint64_t limit) {
-  uint64_t ceiling = initial_bytes_ + initial_bytes_ / 2;
-  if (limit != 0) ceiling = std::min(ceiling, limit);
+  if (limit == 0) return;
   uint64_t owed = kWrittenPerAllocated * (bytes + std::exchange(retained_.allocated, 0));
   while (owed > 0 && sink_.status().ok()) {
     const uint64_t retained = retained_.bytes + backlog_.bytes();
-    if (retained <= kHarmlessBytes || keys_->bytes() + retained + bytes <= ceiling) return;
+    if (retained <= limit / kHarmlessFraction || keys_->bytes() + retained + bytes <= limit) return;
     const uint64_t part = std::min(owed, kPartBytes);
     WritePart(part);
     owed -= part;

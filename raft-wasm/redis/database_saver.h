@@ -3,8 +3,8 @@
 // otherwise (see FrozenKey). It is written before the others, so the keys in a snapshot are in no
 // order.
 //
-// What is deleted meanwhile stays in memory until it is written. If that becomes too much, each
-// command writes a few times as many bytes as it allocates.
+// What is deleted meanwhile stays in memory until it is written. If that passes the memory limit,
+// each command writes a few times as many bytes as it allocates.
 #ifndef RAFT_WASM_REDIS_DATABASE_SAVER_H_
 #define RAFT_WASM_REDIS_DATABASE_SAVER_H_
 
@@ -84,7 +84,6 @@ class DatabaseSaver : public raft::StateSaver, private KeyspaceObserver {
 
   Keyspace* const keys_;
   const uint64_t now_ms_;
-  const uint64_t initial_bytes_;
   const Epoch epoch_;
   Sink sink_;
   PartWriter part_{&sink_};

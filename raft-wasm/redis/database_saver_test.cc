@@ -87,14 +87,14 @@ TEST(DatabaseSaver, WritesLargeKeysInPartsAsTheyWere) {
     RandomCommands random(seed, 300, 250'000);
     Proposer node;
     AddLargeKeys(&random, &node);
+    // Commands write parts of any size then. The node's own limit refuses nothing.
+    const bool is_tight = seed % 3 == 0;
+    if (is_tight) node.database.set_max_memory(1);
     const auto disturb = [&](int /*part*/, const raft::SnapshotWriter& writer) {
       const auto run = [&](const Commands& commands) {
         const uint64_t size = writer.size();
         node.Exec(commands);
-        // Only a command that allocates much may write much.
-        if (commands[0][0] == "copy" || commands[0][0] == "setrange" || commands[0][0] == "lmove")
-          return;
-        EXPECT_LE(writer.size() - size, 3 * kMostBytesAtOnce) << commands[0][0];
+        EXPECT_TRUE(is_tight || writer.size() == size) << commands[0][0];
       };
       for (size_t left = random.Below(60); left > 0; --left) run({ChangeOfLargeKey(&random)});
       const std::string key = random.Below(3) == 0   ? "string"
@@ -108,7 +108,7 @@ TEST(DatabaseSaver, WritesLargeKeysInPartsAsTheyWere) {
       node.now_ms += 10;
     };
     // The second snapshot finds the marks of the first.
-    EXPECT_GT(CheckSaving(&node.database, disturb), 15);
+    EXPECT_GT(CheckSaving(&node.database, disturb), is_tight ? 0 : 15);
     CheckSaving(&node.database, disturb);
     Database restored(0);
     ASSERT_TRUE(testing::CopyBySnapshot(&node.database, &restored).ok());
@@ -123,6 +123,7 @@ TEST(DatabaseSaver, WritesManyKeysAsTheyWereUnderAllCommands) {
     SCOPED_TRACE(seed);
     RandomCommands random(seed, 400, 30'000);
     Proposer node;
+    if (seed % 3 == 0) node.database.set_max_memory(1'000'000);
     const auto disturb = [&](int /*part*/, const raft::SnapshotWriter& /*writer*/) {
       for (int i = 0; i < 100; ++i) node.Run(random.Next());
       node.now_ms += 10;

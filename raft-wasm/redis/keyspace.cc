@@ -57,6 +57,13 @@ void Keyspace::DropValue(Entry* entry) {
 }
 
 void Keyspace::SetValue(Entry* entry, Value value) {
+  std::string* const before = As<std::string>(&entry->second.value);
+  std::string* const after = As<std::string>(&value);
+  // The most frequent write.
+  if (before != nullptr && after != nullptr && observer_ == nullptr) {
+    bytes_ = bytes_ - StringBytes(before->size()) + StringBytes(after->size());
+    return before->swap(*after);
+  }
   DropValue(entry);
   bytes_ += ValueBytes(value);
   entry->second.value = std::move(value);

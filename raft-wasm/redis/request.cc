@@ -47,6 +47,7 @@ void EncodeCommand(std::span<const std::string> arguments, std::string* data) {
 raft::Status Request::Decode(std::string_view data) {
   header_ = {};
   size_ = 0;
+  argument_count_ = 0;
   raft::Decoder decoder(data);
   if (const uint64_t version = decoder.Unsigned(1); decoder.ok() && version > kVersion) {
     return raft::Status(raft::StatusCode::kInvalidConfig,
@@ -73,7 +74,7 @@ raft::Status Request::Decode(std::string_view data) {
     uint64_t left = decoder.Varint();
     // A command has a name.
     if (left == 0) return raft::Status(raft::StatusCode::kMalformed);
-    for (; left > 0 && decoder.ok(); --left) decoder.Take(decoder.Varint());
+    for (; left > 0 && decoder.ok(); --left, ++argument_count_) decoder.Take(decoder.Varint());
   }
   total_size_ = size_;
   const bool valid = decoder.ok() && header_.time_ms <= kMaxTimeMs;

@@ -56,6 +56,8 @@ class Request {
   raft::Status Decode(std::string_view data);
 
   const RequestHeader& header() const { return header_; }
+  // Of all commands together, with their names.
+  size_t argument_count() const { return argument_count_; }
   // How many commands are left, and as what they were encoded.
   size_t size() const { return size_; }
   std::string_view rest() const { return rest_; }
@@ -71,6 +73,7 @@ class Request {
 
  private:
   RequestHeader header_;
+  size_t argument_count_ = 0;
   size_t total_size_ = 0;
   std::string_view commands_;
   size_t size_ = 0;
