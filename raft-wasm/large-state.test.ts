@@ -22,10 +22,12 @@ test(`a slow node that returns catches up while 50 clients write (seed ${seed})`
   const away = cluster.nodes.find((node) => node !== leader);
   assert.ok(away);
   await away.signal('SIGKILL');
+  const segment = leader.files('log-').at(-1) ?? '';
   const workload = largeValues(50, 300);
   const load = new Load(seed, [leader], [workload]);
   context.after(() => load.stop());
   await load.goesOn(4 * workload.keys.length);
+  await load.until('the leader has compacted its log', () => !leader.files().includes(segment));
   await assertCatchUp(cluster.nodes, load, () => {
     cluster.restart(away);
     void away.slowDown(50, 100);

@@ -131,9 +131,9 @@ async function run<N extends MeasuredNode>(
 
   try {
     const end = performance.now() + 1000 * seconds;
-    // Every run has a node that misses the whole state several times, and so needs a snapshot.
+    // Every run has a node that misses more than a leader keeps for it, and so needs a snapshot.
     await kill(random.pick(nodes), kills[0]);
-    await write(4);
+    await write(7);
     await recover();
     let faults = 1;
     for (; faults < 3 || performance.now() < end; faults++) {
