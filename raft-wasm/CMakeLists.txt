@@ -34,7 +34,8 @@ target_compile_options(mbedtls-hmac PRIVATE -w -fno-sanitize=all)
 
 add_library(raftd-parts STATIC
   http/host.cc http/port.cc http/request.cc
-  net/endpoint.cc net/resolver.cc net/socket.cc
+  net/endpoint.cc net/poller.cc net/resolver.cc net/socket.cc
+  node/admission.cc node/client_budget.cc node/client_port.cc node/limit_table.cc
   node/config_file.cc node/info.cc node/settings.cc
   node/addresses.cc node/administration.cc node/events.cc node/facts.cc node/gathering.cc
   node/member.cc node/options.cc node/recorder.cc node/server.cc node/thrift.cc node/watched_env.cc
@@ -76,6 +77,7 @@ if(TARGET GTest::gtest)
       http/request_test.cc net/endpoint_test.cc net/socket_test.cc node/addresses_test.cc
       node/gathering_test.cc node/info_test.cc node/member_test.cc node/options_test.cc
       node/server_test.cc node/thrift_test.cc
+      net/poller_test.cc node/admission_test.cc node/client_budget_test.cc
       peer/frame_test.cc peer/transport_test.cc)
     target_compile_options(raftd-test PRIVATE -fno-exceptions -fno-rtti)
     target_link_libraries(raftd-test PRIVATE raftd-parts simulated-disk GTest::gtest_main)

@@ -4,6 +4,9 @@
 
 #include <unistd.h>
 
+#include <array>
+#include <atomic>
+#include <cstdint>
 #include <utility>
 
 namespace raftd {
@@ -27,10 +30,21 @@ class Descriptor {
   int get() const { return fd_; }
   // Closes it, if there is one.
   void Reset() {
-    if (ok()) close(std::exchange(fd_, -1));
+    if (!ok()) return;
+    ++Counter(fd_);
+    close(std::exchange(fd_, -1));
   }
 
+  // A number that changes whenever a descriptor `fd` is closed, and sometimes for another one.
+  // While it stays the same, `fd` is the same socket.
+  static uint32_t Closings(int fd) { return Counter(fd); }
+
  private:
+  static std::atomic<uint32_t>& Counter(int fd) {
+    static std::array<std::atomic<uint32_t>, 256> counters;
+    return counters[static_cast<unsigned>(fd) % counters.size()];
+  }
+
   int fd_ = -1;
 };
 

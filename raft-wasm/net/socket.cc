@@ -5,6 +5,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -125,9 +126,9 @@ int ConnectionError(const Descriptor& socket) {
   return getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : errno;
 }
 
-Transfer Receive(const Descriptor& socket, std::string* input) {
+Transfer Receive(const Descriptor& socket, std::string* input, size_t most) {
   char buffer[kReceiveSize];
-  const ssize_t received = recv(socket.get(), buffer, sizeof buffer, 0);
+  const ssize_t received = recv(socket.get(), buffer, std::min(sizeof buffer, most), 0);
   if (received > 0) {
     input->append(buffer, static_cast<size_t>(received));
     return Transfer::kDone;

@@ -33,6 +33,8 @@ class PollSet {
   bool IsWritable(size_t place) const { return Has(place, POLLOUT); }
 
  private:
+  friend class Poller;
+
   bool Has(size_t place, int event) const {
     return (polled_[place].revents & (event | POLLERR | POLLHUP | POLLNVAL)) != 0;
   }
@@ -63,8 +65,8 @@ enum class Transfer {
   kFailed,
 };
 
-// Appends what has arrived, up to a piece of fixed size, to *input.
-Transfer Receive(const Descriptor& socket, std::string* input);
+// Appends what has arrived, up to a piece of fixed size and at most `most` bytes, to *input.
+Transfer Receive(const Descriptor& socket, std::string* input, size_t most = SIZE_MAX);
 
 // Sends some of the bytes. *sent is how many.
 Transfer Send(const Descriptor& socket, std::string_view bytes, size_t* sent);

@@ -112,11 +112,17 @@ std::string MetricsText(const Facts& facts) {
   gauge("clients", "Connected clients.", facts.clients);
   gauge("waiting_requests", "Requests waiting for a leader or a majority.", facts.waiting);
   gauge("keys", "Keys in the database.", facts.keys);
+  gauge("memory_bytes", "Heap memory in use.", facts.used_memory);
+  gauge("dataset_bytes", "Size of the data, as the memory limit counts it.", facts.dataset_memory);
+  gauge("dataset_limit_bytes", "Memory limit that all nodes apply, or 0.",
+        facts.cluster_max_memory);
+  gauge("client_memory_bytes", "Memory held for requests and replies.", facts.client_memory);
   gauge("uptime_seconds", "Time since the node started.", facts.uptime_s);
   counter("leader_changes_total", "Leader changes that this node has seen.", facts.elections);
   counter("reads_total", "Reads answered by this node.", facts.reads);
   counter("writes_total", "Writes answered by this node.", facts.writes);
   counter("failed_requests_total", "Requests that timed out or met a full disk.", facts.failures);
+  counter("evicted_clients_total", "Clients disconnected to free memory.", facts.evicted_clients);
   text +=
       "# HELP raftd_sync_seconds Latency of fsync for the log and snapshots.\n"
       "# TYPE raftd_sync_seconds histogram\n";

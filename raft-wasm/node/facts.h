@@ -72,6 +72,11 @@ struct Facts {
   uint64_t used_memory = 0;
   uint64_t peak_memory = 0;
   uint64_t max_memory = 0;
+  // The counted size of the state, and the limit that all nodes apply to it; 0: none.
+  uint64_t dataset_memory = 0;
+  uint64_t cluster_max_memory = 0;
+  // What counts against the budget for clients.
+  uint64_t client_memory = 0;
   // Requests that wait for a leader or a majority.
   size_t waiting = 0;
   size_t keys = 0;
@@ -85,6 +90,7 @@ struct Facts {
   uint64_t reads = 0;
   uint64_t writes = 0;
   uint64_t failures = 0;
+  uint64_t evicted_clients = 0;
   Durations syncs;
 };
 

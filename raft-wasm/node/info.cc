@@ -69,9 +69,11 @@ std::string MemorySection(const Facts& facts) {
          Field("used_memory_human", HumanSize(facts.used_memory)) +
          Field("used_memory_peak", facts.peak_memory) +
          Field("used_memory_peak_human", HumanSize(facts.peak_memory)) +
-         Field("maxmemory", facts.max_memory) +
+         Field("used_memory_dataset", facts.dataset_memory) + Field("maxmemory", facts.max_memory) +
          Field("maxmemory_human", HumanSize(facts.max_memory)) +
-         Field("maxmemory_policy", "noeviction");
+         Field("maxmemory_policy", "noeviction") +
+         Field("mem_clients_normal", facts.client_memory) +
+         Field("raft_maxmemory", facts.cluster_max_memory);
 }
 
 // A node accepts clients only after it has opened its files.
@@ -79,7 +81,8 @@ std::string PersistenceSection(const Facts& /*facts*/) { return Field("loading",
 
 std::string StatsSection(const Facts& facts) {
   return Field("total_connections_received", facts.connections) +
-         Field("total_commands_processed", facts.commands) + Field("raft_reads", facts.reads) +
+         Field("total_commands_processed", facts.commands) +
+         Field("evicted_clients", facts.evicted_clients) + Field("raft_reads", facts.reads) +
          Field("raft_writes", facts.writes) + Field("raft_failures", facts.failures);
 }
 

@@ -27,10 +27,14 @@ TEST(InfoText, ShowsMemoryInRedisUnits) {
   facts.used_memory = 1023;
   facts.peak_memory = 1536;
   facts.max_memory = uint64_t{2} << 30;
+  facts.dataset_memory = 700;
+  facts.client_memory = 80;
+  facts.cluster_max_memory = 9000;
   EXPECT_EQ(InfoText(facts, {"memory"}),
             "# Memory\r\nused_memory:1023\r\nused_memory_human:1023B\r\nused_memory_peak:1536\r\n"
-            "used_memory_peak_human:1.50K\r\nmaxmemory:2147483648\r\nmaxmemory_human:2.00G\r\n"
-            "maxmemory_policy:noeviction\r\n");
+            "used_memory_peak_human:1.50K\r\nused_memory_dataset:700\r\n"
+            "maxmemory:2147483648\r\nmaxmemory_human:2.00G\r\n"
+            "maxmemory_policy:noeviction\r\nmem_clients_normal:80\r\nraft_maxmemory:9000\r\n");
 }
 
 }  // namespace

@@ -1,12 +1,6 @@
 #include "raft-wasm/node/server.h"
 
-#include <arpa/inet.h>
-#include <netinet/in.h>
-#include <sys/resource.h>
-#include <sys/socket.h>
-
 #include <algorithm>
-#include <cstring>
 #include <random>
 #include <utility>
 
@@ -24,14 +18,6 @@ using raft::Status;
 using raft::StatusCode;
 using redis::Action;
 
-// Requests of one client per round, so that none waits long for a client that sends many; and what
-// of its requests may wait for the cluster.
-constexpr int kMaxActionsPerRound = 1000;
-constexpr size_t kMaxWaitingBytes = 8 << 20;
-
-// Descriptors that clients may not take: for files, other nodes and the HTTP port.
-constexpr rlim_t kOtherDescriptors = 384;
-
 // Between two signs of life to those who watch.
 constexpr uint64_t kKeepAliveMs = 15'000;
 
@@ -47,46 +33,10 @@ constexpr std::string_view kUnknown =
     "UNCONFIRMED no majority answered before the timeout; the command may still take effect";
 constexpr std::string_view kDiskFull =
     "MISCONF nothing was executed: the disk of this node is full; free space there";
-constexpr std::string_view kTooManyClients = "-ERR max number of clients reached\r\n";
-
-uint64_t WallClockMs() {
-  return static_cast<uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(
-                                   std::chrono::system_clock::now().time_since_epoch())
-                                   .count());
-}
-
-// How many of the wanted clients there can be: a node that cannot open its files has to end.
-uint64_t LimitClients(uint64_t wanted) {
-  rlimit limit = {};
-  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return wanted;
-  const rlim_t needed = wanted + kOtherDescriptors;
-  if (limit.rlim_cur < needed) {
-    const rlimit raised = {std::min(needed, limit.rlim_max), limit.rlim_max};
-    if (setrlimit(RLIMIT_NOFILE, &raised) == 0) limit = raised;
-  }
-  return std::min<uint64_t>(wanted,
-                            limit.rlim_cur - std::min(kOtherDescriptors, limit.rlim_cur / 2));
-}
 
 uint64_t RandomNumber() {
   std::random_device device;
   return uint64_t{device()} << 32 | device();
-}
-
-// One end of a connection as IP:PORT; `query` is getpeername or getsockname.
-std::string AddressText(const Descriptor& socket, int (*query)(int, sockaddr*, socklen_t*)) {
-  sockaddr_storage storage = {};
-  socklen_t size = sizeof storage;
-  if (query(socket.get(), reinterpret_cast<sockaddr*>(&storage), &size) != 0) return "?:0";
-  sockaddr_in v4 = {};
-  sockaddr_in6 v6 = {};
-  std::memcpy(&v4, &storage, sizeof v4);
-  std::memcpy(&v6, &storage, sizeof v6);
-  const bool is_v4 = storage.ss_family == AF_INET;
-  char host[INET6_ADDRSTRLEN] = "?";
-  inet_ntop(storage.ss_family, is_v4 ? static_cast<void*>(&v4.sin_addr) : &v6.sin6_addr, host,
-            sizeof host);
-  return Endpoint{host, ntohs(is_v4 ? v4.sin_port : v6.sin6_port)}.ToString();
 }
 
 HttpAccess HttpAccessFrom(const Options& options) {
@@ -98,38 +48,8 @@ HttpAccess HttpAccessFrom(const Options& options) {
 
 }  // namespace
 
-struct Server::Client {
-  Client(Descriptor accepted, redis::ConnectionContext* context)
-      : socket(std::move(accepted)),
-        connection(context, {AddressText(socket, getpeername), AddressText(socket, getsockname),
-                             socket.get(), WallClockMs()}) {}
-
-  bool HasOutput() const { return !connection.output().empty(); }
-  bool IsDone() const {
-    if (broken) return true;
-    const bool no_more_requests = closing || (input_ended && !ready && waiting == 0);
-    return no_more_requests && !HasOutput();
-  }
-
-  const Descriptor socket;
-  redis::Connection connection;
-  // Whether the connection may have something to do.
-  bool ready = true;
-  // How many requests wait for an answer, and how large they are.
-  size_t waiting = 0;
-  size_t waiting_bytes = 0;
-  bool input_ended = false;
-  bool closing = false;
-  bool blocked = false;
-  bool broken = false;
-  // Its place among what is waited for, if it is.
-  bool watched = false;
-  size_t place = 0;
-};
-
 Server::Server(const Options& options, raft::Logger* logger)
     : options_(options),
-      max_clients_(LimitClients(options.max_clients)),
       logger_(logger),
       started_(Clock::now()),
       next_tick_(started_ + std::chrono::milliseconds(options.tick_ms)),
@@ -137,8 +57,11 @@ Server::Server(const Options& options, raft::Logger* logger)
                .max_memory = options.max_memory,
                .password = options.password,
                .connections = {}},
-      database_(context_.origin) {
+      database_(context_.origin),
+      limit_table_(&database_),
+      admission_(options.max_memory, &database_, this) {
   database_.set_max_memory(options.max_memory);
+  LimitSizes();
 }
 
 Server::~Server() = default;
@@ -150,9 +73,15 @@ Status Server::Start(const Options& options, raft::Env* env, raft::RandomSource*
   uint16_t port = 0;
   Status status =
       Listen({options.ListenHost(options.peer_bind), options.own_address().port}, &peers, &port);
-  if (status.ok())
-    status = Listen({options.ListenHost(options.client_bind), options.client_port},
-                    &started->listener_, &port);
+  if (status.ok()) status = started->poller_.Open();
+  if (status.ok()) {
+    Descriptor clients;
+    status =
+        Listen({options.ListenHost(options.client_bind), options.client_port}, &clients, &port);
+    started->clients_ = std::make_unique<ClientPort>(
+        options, std::move(clients), &started->poller_, &started->context_, &started->database_,
+        logger, [server = started.get()](Action action) { server->Execute(std::move(action)); });
+  }
   if (status.ok() && options.http_port != 0) {
     Descriptor http;
     status = Listen({options.ListenHost(options.http_bind), options.http_port}, &http, &port);
@@ -178,49 +107,25 @@ uint64_t Server::TakeTicks() {
 }
 
 Status Server::RunOnce() {
-  PollSet polled;
-  member_->Watch(&polled);
-  if (http_ != nullptr) http_->Watch(&polled);
-  const bool listening = accepting_;
-  const size_t listener_place = listening ? polled.Add(listener_.get(), POLLIN) : 0;
-  for (const auto& [id, client] : clients_) {
-    const bool reads = !client->input_ended && !client->closing &&
-                       client->waiting_bytes < kMaxWaitingBytes && client->connection.WantsInput();
-    client->watched = reads || client->HasOutput();
-    if (!client->watched) continue;
-    client->place = polled.Add(client->socket.get(),
-                               (reads ? POLLIN : 0) | (client->HasOutput() ? POLLOUT : 0));
-  }
+  polled_.Clear();
+  clients_->Watch(&polled_);
+  member_->Watch(&polled_);
+  if (http_ != nullptr) http_->Watch(&polled_);
   Clock::time_point next = std::min(next_tick_, member_->next_work().value_or(next_tick_));
   if (http_ != nullptr) next = std::min(next, http_->next_work().value_or(next));
   const auto until_next = std::chrono::ceil<std::chrono::milliseconds>(next - Clock::now()).count();
   const int timeout_ms = busy_ ? 0 : static_cast<int>(std::max<int64_t>(until_next, 0));
-  if (const Status status = polled.Wait(timeout_ms); !status.ok()) return status;
+  if (const Status status = poller_.Wait(&polled_, timeout_ms); !status.ok()) return status;
 
   // Time comes first: see Member::Tick.
-  if (const uint64_t ticks = TakeTicks(); ticks > 0) {
-    ticks_ += ticks;
-    accepting_ = stop_at_ticks_ == 0;
-    member_->Tick(ticks);
-    if (context_.out_of_memory) FreeExpired();
-    if (http_ != nullptr && ticks_ >= next_keep_alive_ticks_) {
-      next_keep_alive_ticks_ = ticks_ + kKeepAliveMs / options_.tick_ms;
-      http_->KeepAlive();
-    }
-  }
-  member_->Handle(polled);
-  if (http_ != nullptr) http_->Handle(polled);
-  if (listening && polled.IsReadable(listener_place)) Accept();
-  for (const auto& [id, client] : clients_) {
-    if (!client->watched) continue;
-    if (polled.IsWritable(client->place)) client->blocked = false;
-    if (polled.IsReadable(client->place)) Receive(client.get());
-  }
+  const uint64_t ticks = TakeTicks();
+  if (ticks > 0) Tick(ticks);
+  member_->Handle(polled_);
+  if (http_ != nullptr) http_->Handle(polled_);
+  if (ticks > 0 || database_.memory_limits().empty()) limit_table_.Publish(member_.get());
+  admission_.Work();
+  clients_->Handle(polled_);
   peak_memory_ = std::max<uint64_t>(peak_memory_, redis::UsedMemory());
-  context_.out_of_memory = options_.max_memory > 0 && redis::UsedMemory() > options_.max_memory;
-  for (const auto& [id, client] : clients_) {
-    if (client->ready) Serve(client.get());
-  }
   const Status status = member_->Work();
   if (member_->leader() != last_leader_) {
     last_leader_ = member_->leader();
@@ -230,13 +135,31 @@ Status Server::RunOnce() {
     if (http_->recorder() != nullptr) Record(http_->recorder());
     http_->Flush();
   }
-  busy_ = member_->HasWork();
-  for (const auto& [id, client] : clients_) {
-    Send(client.get());
-    busy_ |= client->ready && !client->IsDone();
-  }
-  std::erase_if(clients_, [](const auto& client) { return client.second->IsDone(); });
+  clients_->Flush();
+  const bool is_untidy = database_.Tidy();
+  busy_ = is_untidy || member_->HasWork() || clients_->HasWork() || admission_.HasWork();
   return status;
+}
+
+void Server::Tick(uint64_t ticks) {
+  ticks_ += ticks;
+  member_->Tick(ticks);
+  // One at a time: clients cannot make progress while this node does not run.
+  clients_->Tick();
+  LimitSizes();
+  if (admission_.WantsExpiredKeysFreed()) FreeExpired();
+  if (http_ != nullptr && ticks_ >= next_keep_alive_ticks_) {
+    next_keep_alive_ticks_ = ticks_ + kKeepAliveMs / options_.tick_ms;
+    http_->KeepAlive();
+  }
+}
+
+void Server::LimitSizes() {
+  const ClientLimits own = ClientLimits::For(options_.max_memory);
+  context_.max_entry_bytes =
+      std::min(own.request, ClientLimits::For(database_.memory_limit()).request);
+  context_.max_single_reply_bytes = own.reply;
+  database_.set_max_reply_bytes(own.reply);
 }
 
 void Server::FreeExpired() {
@@ -247,108 +170,54 @@ void Server::FreeExpired() {
   nothing.ticket = ++context_.ticket;
   std::string data;
   redis::EncodeHeader(nothing, &data);
-  member_->Write(nothing.ticket, data);
+  admission_.Submit(nothing.ticket, std::move(data), false);
 }
 
-void Server::Accept() {
-  while (true) {
-    bool exhausted = false;
-    Descriptor accepted = raftd::Accept(listener_, &exhausted);
-    // Until the next tick; somebody may have gone by then.
-    if (exhausted) accepting_ = false;
-    if (!accepted.ok()) return;
-    if (clients_.size() >= max_clients_) {
-      Output refusal;
-      *refusal.buffer() = kTooManyClients;
-      refusal.Send(accepted);
-      continue;
-    }
-    auto client = std::make_unique<Client>(std::move(accepted), &context_);
-    const uint64_t id = client->connection.id();
-    clients_.emplace(id, std::move(client));
-  }
-}
-
-void Server::Receive(Client* client) {
-  if (client->input_ended) return;
-  std::string input;
-  const Transfer outcome = raftd::Receive(client->socket, &input);
-  client->input_ended = outcome == Transfer::kEnded;
-  client->broken = outcome == Transfer::kFailed;
-  if (outcome != Transfer::kDone) return;
-  client->connection.Receive(input);
-  client->ready = true;
-}
-
-void Server::Serve(Client* client) {
-  const uint64_t now_ms = WallClockMs();
-  for (int taken = 0; taken < kMaxActionsPerRound; ++taken) {
-    Action action;
-    if (client->waiting_bytes < kMaxWaitingBytes) action = client->connection.Next(now_ms);
-    client->closing = action.kind == Action::Kind::kClose;
-    if (action.kind == Action::Kind::kNone || client->closing) {
-      // An answer makes it ready again.
-      client->ready = false;
-      return;
-    }
-    Execute(client, std::move(action));
-  }
-}
-
-void Server::Execute(Client* client, Action action) {
-  const bool reads = action.kind == Action::Kind::kRead;
-  if (reads && action.stale) {
-    client->connection.Complete(action.ticket, database_.Read(WallClockMs(), action.data));
-    ++reads_;
-    return;
-  }
-  if (action.kind != Action::Kind::kNode && Redirect(client, action.ticket)) return;
-  ++client->waiting;
-  client->waiting_bytes += action.data.size();
-  Waiting& waiting = waiting_[action.ticket];
-  waiting.client = client->connection.id();
-  waiting.bytes = action.data.size();
-  if (reads) {
-    waiting.read = std::move(action.data);
+void Server::Execute(Action action) {
+  if (action.kind != Action::Kind::kNode && Redirect(action.ticket)) return;
+  if (action.kind == Action::Kind::kRead) {
     member_->Read(action.ticket);
   } else if (action.kind == Action::Kind::kWrite) {
-    member_->Write(action.ticket, action.data);
+    admission_.Submit(action.ticket, std::move(action.data), action.amplifies);
   } else {
     const auto facts = [this] {
       Facts all = GetFacts();
       // Except for the client that asks.
-      all.blocked_clients = CountWaitingClients() - 1;
+      all.blocked_clients = clients_->waiting_clients() - 1;
       return all;
     };
     std::string reply =
         Administer(action.arguments, action.protocol, action.ticket, facts, member_.get());
-    if (!reply.empty()) Answer(action.ticket, {std::move(reply), {}});
+    if (!reply.empty()) clients_->Answer(action.ticket, {std::move(reply), {}});
   }
 }
 
-bool Server::Redirect(Client* client, uint64_t ticket) {
+bool Server::Redirect(uint64_t ticket) {
   if (!options_.redirect || member_->IsLeader()) return false;
   const MemberAddress* const leader = member_->addresses().Find(member_->leader());
   if (leader == nullptr || leader->client.empty()) return false;
-  redis::Result moved;
   // There are no slots: the leader has all of them.
-  moved.error = Cat("MOVED 0 ", leader->client.host, ":", leader->client.port);
-  client->connection.Complete(ticket, std::move(moved));
+  Refuse(ticket, Cat("MOVED 0 ", leader->client.host, ":", leader->client.port));
   return true;
 }
 
-void Server::Answer(RequestId request, redis::Result result) {
-  const auto waiting = waiting_.find(request);
-  if (waiting == waiting_.end()) return;
-  const auto found = clients_.find(waiting->second.client);
-  if (found != clients_.end()) {
-    Client& client = *found->second;
-    --client.waiting;
-    client.waiting_bytes -= waiting->second.bytes;
-    client.connection.Complete(request, std::move(result));
-    client.ready = true;
+void Server::Refuse(uint64_t ticket, std::string_view error) {
+  redis::Result refused;
+  refused.error = error;
+  clients_->Answer(ticket, std::move(refused));
+}
+
+uint64_t Server::AskForBarrier() {
+  member_->Read(++context_.ticket);
+  return context_.ticket;
+}
+
+size_t Server::CountConnectedNodes() const {
+  size_t count = 1;
+  for (const raft::NodeId id : member_->membership().Members()) {
+    if (id != options_.id && member_->transport().IsConnected(id)) ++count;
   }
-  waiting_.erase(waiting);
+  return count;
 }
 
 void Server::Record(Recorder* recorder) {
@@ -367,7 +236,11 @@ void Server::HashState(raft::Index index) {
 
 Status Server::Apply(raft::Index index, std::string_view data, RequestId* request) {
   redis::Applied applied;
+  const uint64_t used_before = database_.used_bytes();
   const Status status = database_.Apply(index, data, &applied);
+  const uint64_t growth = std::max(database_.used_bytes(), used_before) - used_before;
+  context_.ExpectReply(std::max<uint64_t>(data.size(), growth));
+  admission_.Applied(applied.ticket);
   if (status.code() == StatusCode::kMalformed) {
     logger_->Log(LogLevel::kError, "entry ", index, " was skipped: ", status.message());
     return Status::Ok();
@@ -378,57 +251,34 @@ Status Server::Apply(raft::Index index, std::string_view data, RequestId* reques
   *request = applied.ticket;
   if (applied.ticket != 0) {
     ++writes_;
-    Answer(applied.ticket, std::move(applied.result));
+    clients_->Answer(applied.ticket, std::move(applied.result));
   }
   return status;
 }
 
 void Server::Ready(RequestId request) {
-  const auto waiting = waiting_.find(request);
-  if (waiting == waiting_.end()) return;
-  if (waiting->second.read.empty()) {
-    redis::Result done;
-    redis::AppendSimpleString("OK", &done.reply);
-    Answer(request, std::move(done));
-  } else {
-    ++reads_;
-    Answer(request, database_.Read(WallClockMs(), waiting->second.read));
-  }
+  admission_.Ready(request);
+  clients_->Ready(request);
 }
 
 void Server::Fail(RequestId request, Failure failure) {
   ++failures_;
-  redis::Result failed;
-  failed.error = failure == Failure::kNotDone    ? kNotDone
-                 : failure == Failure::kDiskFull ? kDiskFull
-                                                 : kUnknown;
-  Answer(request, std::move(failed));
+  const std::string_view not_done = failure == Failure::kDiskFull ? kDiskFull : kNotDone;
+  Refuse(request, failure == Failure::kUnknown ? kUnknown : not_done);
+  admission_.Failed(request, not_done);
 }
 
-void Server::KeepAddresses(std::string addresses) { database_.set_node_data(std::move(addresses)); }
+void Server::KeepAddresses(std::string addresses) {
+  database_.set_node_data(std::move(addresses));
+  limit_table_.KeepMembers(member_->membership());
+}
 
 Status Server::Restore(raft::SnapshotReader* reader, std::string* addresses) {
   const Status status = database_.Restore(reader);
   *addresses = database_.node_data();
+  context_.ExpectReply(database_.used_bytes());
+  admission_.Applied(0);
   return status;
-}
-
-void Server::Send(Client* client) {
-  while (client->HasOutput() && !client->blocked && !client->broken) {
-    size_t sent = 0;
-    const Transfer outcome = raftd::Send(client->socket, client->connection.output(), &sent);
-    client->blocked = outcome == Transfer::kBlocked;
-    client->broken = outcome == Transfer::kFailed;
-    if (sent == 0) continue;
-    client->connection.Sent(sent);
-    client->ready = true;
-  }
-}
-
-size_t Server::CountWaitingClients() const {
-  return static_cast<size_t>(
-      std::count_if(clients_.begin(), clients_.end(),
-                    [](const auto& client) { return client.second->waiting > 0; }));
 }
 
 Facts Server::GetFacts() {
@@ -436,20 +286,17 @@ Facts Server::GetFacts() {
   facts.uptime_s = static_cast<uint64_t>(
       std::chrono::duration_cast<std::chrono::seconds>(Clock::now() - started_).count());
   facts.client_port = options_.client_port;
-  facts.clients = clients_.size();
-  facts.max_clients = max_clients_;
+  clients_->AddFacts(&facts);
   facts.used_memory = redis::UsedMemory();
   peak_memory_ = std::max(peak_memory_, facts.used_memory);
   facts.peak_memory = peak_memory_;
   facts.max_memory = options_.max_memory;
-  facts.waiting = waiting_.size();
+  facts.dataset_memory = database_.used_bytes();
+  facts.cluster_max_memory = database_.memory_limit();
   facts.state = state_;
   facts.keys = database_.size();
   facts.expiring_keys = database_.expiring();
-  facts.connections = context_.connection_id;
-  facts.commands = context_.commands;
   facts.elections = elections_;
-  facts.reads = reads_;
   facts.writes = writes_;
   facts.failures = failures_;
   return facts;
@@ -459,14 +306,15 @@ void Server::Stop() {
   if (stop_at_ticks_ != 0) return;
   // The successor is elected within an election timeout.
   stop_at_ticks_ = ticks_ + 2 * options_.election_ticks;
-  accepting_ = false;
+  clients_->StopAccepting();
   member_->HandOver();
 }
 
 bool Server::IsDone() const {
   if (stop_at_ticks_ == 0) return false;
   const bool others_go_on = !member_->IsLeader() && member_->leader() != raft::kNoNode;
-  return ticks_ >= stop_at_ticks_ || member_->IsAlone() || (others_go_on && waiting_.empty());
+  return ticks_ >= stop_at_ticks_ || member_->IsAlone() ||
+         (others_go_on && clients_->waiting_requests() == 0);
 }
 
 }  // namespace raftd

@@ -2,22 +2,22 @@
 // cluster, the replicated database, the port for clients and that for HTTP.
 //
 // A round of the loop takes what has arrived, from other nodes and from clients, and makes all of
-// it durable together. A client that does not read its replies, or sends more than it is answered,
-// is not read from; it delays nobody else.
+// it durable together.
 #ifndef RAFT_WASM_NODE_SERVER_H_
 #define RAFT_WASM_NODE_SERVER_H_
 
 #include <chrono>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "raft-wasm/http/port.h"
-#include "raft-wasm/net/socket.h"
+#include "raft-wasm/net/poller.h"
+#include "raft-wasm/node/admission.h"
+#include "raft-wasm/node/client_port.h"
 #include "raft-wasm/node/facts.h"
+#include "raft-wasm/node/limit_table.h"
 #include "raft-wasm/node/member.h"
 #include "raft-wasm/node/options.h"
 #include "raft-wasm/redis/connection.h"
@@ -25,7 +25,7 @@
 
 namespace raftd {
 
-class Server : private MemberClient {
+class Server : private MemberClient, private AdmissionClient {
  public:
   // Opens the ports, then the node's files. All but the options is borrowed. Errors: those of
   // Listen and of raft::Replica::Open, as sentences for people.
@@ -42,14 +42,6 @@ class Server : private MemberClient {
 
  private:
   using Clock = std::chrono::steady_clock;
-  struct Client;
-  // A request that the member or the state has to answer.
-  struct Waiting {
-    uint64_t client = 0;
-    // What to read, or empty.
-    std::string read;
-    size_t bytes = 0;
-  };
 
   Server(const Options& options, raft::Logger* logger);
 
@@ -64,20 +56,21 @@ class Server : private MemberClient {
   }
   raft::Status Restore(raft::SnapshotReader* reader, std::string* addresses) override;
   uint64_t StateBytes() const override { return database_.used_bytes(); }
+  // AdmissionClient
+  void Propose(uint64_t ticket, std::string_view data) override { member_->Write(ticket, data); }
+  void Refuse(uint64_t ticket, std::string_view error) override;
+  uint64_t AskForBarrier() override;
+  size_t CountConnectedNodes() const override;
 
+  void Tick(uint64_t ticks);
+  // Bounds requests and replies by the memory of the node that has least.
+  void LimitSizes();
   // Puts an entry without commands into the log if keys have expired. Their memory is freed when
   // entries are applied, and there are none while clients are refused.
   void FreeExpired();
-  void Accept();
-  void Receive(Client* client);
-  // Does what the client has asked for.
-  void Serve(Client* client);
-  void Execute(Client* client, redis::Action action);
+  void Execute(redis::Action action);
   // Whether the client was told to ask the leader itself.
-  bool Redirect(Client* client, uint64_t ticket);
-  void Answer(RequestId request, redis::Result result);
-  void Send(Client* client);
-  size_t CountWaitingClients() const;
+  bool Redirect(uint64_t ticket);
   Facts GetFacts();
   // Writes down what there is to see.
   void Record(Recorder* recorder);
@@ -86,29 +79,28 @@ class Server : private MemberClient {
   uint64_t TakeTicks();
 
   const Options options_;
-  const uint64_t max_clients_;
   raft::Logger* const logger_;
   const Clock::time_point started_;
   Clock::time_point next_tick_;
   redis::ConnectionContext context_;
   redis::Database database_;
+  LimitTable limit_table_;
+  Admission admission_;
+  Poller poller_;
+  // It is a member only to keep its memory.
+  PollSet polled_;
+  std::unique_ptr<ClientPort> clients_;
   // Null if nobody may look.
   std::unique_ptr<HttpPort> http_;
   std::unique_ptr<Member> member_;
-  Descriptor listener_;
-  // By the id of their connection.
-  std::map<uint64_t, std::unique_ptr<Client>> clients_;
-  std::unordered_map<RequestId, Waiting> waiting_;
-  // Whether a client has requests that can be served without waiting, or the member has work.
+  // Whether the next round has something to do without waiting.
   bool busy_ = false;
-  bool accepting_ = true;
   uint64_t ticks_ = 0;
   uint64_t next_keep_alive_ticks_ = 0;
   // When the node ends, whatever still waits; 0 while it is to run.
   uint64_t stop_at_ticks_ = 0;
   raft::NodeId last_leader_;
   uint64_t elections_ = 0;
-  uint64_t reads_ = 0;
   uint64_t writes_ = 0;
   uint64_t failures_ = 0;
   // The highest memory use that a round of the loop has seen.

@@ -130,7 +130,7 @@ TEST_F(ServerDurability, StopsAtAnEntryOfANewerVersionWithoutASnapshotOrARead) {
   options_.snapshot_bytes = 1;
   ASSERT_TRUE(Restart().ok());
   const raft::Entry newer{raft::Term(1), raft::Index(2), raft::EntryType::kNormal,
-                          raft::Bytes(std::string(999, '\2'))};
+                          raft::Bytes(std::string(999, '\177'))};
   ASSERT_TRUE(Files()->Save(std::nullopt, {newer}, nullptr).ok());
   ASSERT_TRUE(Restart().ok());
   EXPECT_EQ(Ask("GET a"), "");
@@ -153,6 +153,7 @@ TEST_F(ServerDurability, KeepsAddressesInItsSnapshots) {
   ASSERT_TRUE(Restart().ok());
   const std::string address = options_.own_address().ToString();
   Settle();
+  ASSERT_EQ(Ask("RAFT.SNAPSHOT"), "+OK\r\n");
   ASSERT_GT(Files()->snapshot().index, raft::Index(1));
   // Without an election, the node cannot announce its new ports.
   options_.election_ticks = 1'000'000;

@@ -9,7 +9,7 @@ namespace {
 
 // What may wait in memory for one client.
 constexpr size_t kMaxOutputBytes = 1 << 20;
-// Replies count towards max-memory, which clients without the password must not use up.
+// Replies count towards the budget for clients, which those without the password must not use up.
 constexpr size_t kMaxUnauthenticatedOutputBytes = 1 << 10;
 constexpr size_t kMaxSlots = 10'000;
 // How many reads one action may have.
@@ -18,6 +18,13 @@ constexpr size_t kMaxReads = 1000;
 constexpr size_t kMaxLoggedReads = 64;
 // What a watched key takes besides its name.
 constexpr size_t kWatchedKeyBytes = 100;
+// Replies are joined up to this size.
+constexpr size_t kMaxJoinedBytes = 2 << 20;
+// The buffer that an idle connection keeps.
+constexpr size_t kKeptCapacity = 256;
+// The most that a length takes in an entry, and a header without watched keys.
+constexpr size_t kLengthBytes = 5;
+constexpr size_t kHeaderBytes = 64;
 
 // Unlike clear and assignments, this gives the memory back.
 void Free(std::string* text) { std::string().swap(*text); }
@@ -40,6 +47,27 @@ bool NeedsAuthentication(const Command& command) {
   return name != "auth" && name != "hello" && name != "quit" && name != "reset";
 }
 
+bool Amplifies(const Command& command) {
+  return command.name == "copy" || command.name == "setrange";
+}
+
+// Whether the reply may be far longer than the request.
+bool RepliesWithValues(const Command& command, const Arguments& request) {
+  if (command.kind != CommandKind::kWrite) return true;
+  const std::string_view name = command.name;
+  if (name == "set") {
+    return std::any_of(request.begin() + 3, request.end(),
+                       [](const std::string& option) { return EqualIgnoringCase(option, "GET"); });
+  }
+  return name.starts_with("get") || name.ends_with("pop") || name == "lmove" || name == "rpoplpush";
+}
+
+size_t SumOfSizes(const Arguments& request, size_t extra_each) {
+  size_t size = 0;
+  for (const std::string& argument : request) size += argument.size() + extra_each;
+  return size;
+}
+
 }  // namespace
 
 Connection::Connection(ConnectionContext* context, SocketInfo socket)
@@ -55,22 +83,37 @@ Connection::~Connection() { context_->connections.erase(id_); }
 
 bool Connection::IsBehind() const {
   const size_t limit = authenticated_ ? kMaxOutputBytes : kMaxUnauthenticatedOutputBytes;
-  return output().size() + held_bytes_ > limit || slots_.size() >= kMaxSlots;
+  return unsent_bytes() + held_bytes_ > limit || slots_.size() >= kMaxSlots;
 }
 
 bool Connection::WantsInput() const {
   // What has come is to be used first; else a client that sends without end would fill the memory.
-  return !closing_ && !waiting_ && request_.empty() && !IsBehind();
+  return lacks_input_ && !closing_ && !waiting_ && request_.empty() && !IsBehind();
+}
+
+size_t Connection::memory() const {
+  return input_.memory() + request_bytes_ + transaction_.commands.capacity() + watched_bytes_ +
+         name_.size() + library_name_.size() + library_version_.size() + unread_.size() +
+         slots_.size() * sizeof(Slot) + held_bytes_ + expected_bytes_ + output_.capacity() +
+         later_bytes_;
+}
+
+void Connection::DropRequest() {
+  request_ = Arguments();
+  request_bytes_ = 0;
+  once_ = {};
 }
 
 bool Connection::Parse() {
   input_.set_authenticated(authenticated_);
+  input_.set_max_request_size(context_->max_entry_bytes);
   while (request_.empty()) {
     switch (input_.Next(&request_)) {
       case RequestParser::Outcome::kRequest:
         ++context_->commands;
         break;
       case RequestParser::Outcome::kIncomplete:
+        lacks_input_ = true;
         return false;
       case RequestParser::Outcome::kTooLarge:
         transaction_.broken = true;
@@ -85,30 +128,40 @@ bool Connection::Parse() {
   return true;
 }
 
-Action Connection::Next(uint64_t time_ms) {
+Action Connection::Next(uint64_t time_ms, size_t room) {
+  need_ = 0;
   if (!unread_.empty() && !IsBehind()) return ReadOn();
+  const size_t replies_before = unsent_bytes() + held_bytes_;
   while (!closing_ && !waiting_ && !IsBehind()) {
     if (!Parse()) {
       Deliver();
+      // With all of its memory, the argument can arrive whatever other clients take meanwhile.
+      if (input_.lacking() > room) {
+        need_ = input_.lacking();
+      } else {
+        input_.Reserve();
+      }
       break;
     }
-    Action action = Handle(time_ms);
+    Action action = Handle(time_ms, room);
     Deliver();
+    if (!request_.empty() && request_bytes_ == 0) {
+      request_bytes_ = SumOfSizes(request_, sizeof(std::string));
+    }
     if (action.kind != Action::Kind::kNone) return action;
-    // It waits for those before it.
-    if (!request_.empty()) break;
+    // It waits for those before it, or for room.
+    if (!request_.empty() || unsent_bytes() + held_bytes_ - replies_before > room) break;
   }
   Action action;
   if (closing_ && slots_.empty()) action.kind = Action::Kind::kClose;
   return action;
 }
 
-Action Connection::Handle(uint64_t time_ms) {
-  Once once;
-  const Command* const command = TakeOnce(&once) ? Check() : nullptr;
+Action Connection::Handle(uint64_t time_ms, size_t room) {
+  const Command* const command = TakeOnce() ? Check() : nullptr;
   if (command == nullptr) {
     transaction_.broken = true;
-    request_.clear();
+    DropRequest();
     return {};
   }
   const bool executes = command->name == "exec";
@@ -117,43 +170,46 @@ Action Connection::Handle(uint64_t time_ms) {
   if (!authenticated_ && NeedsAuthentication(*command)) {
     Error(executes ? "EXECABORT Transaction discarded because of: NOAUTH Authentication required."
                    : "NOAUTH Authentication required.");
-    request_.clear();
+    DropRequest();
     return {};
   }
   const bool reads = command->kind == CommandKind::kRead;
   const bool writes = command->kind == CommandKind::kWrite;
-  if (once.session != 0 && (in_transaction_ ? !executes : !writes)) {
+  if (once_.session != 0 && (in_transaction_ ? !executes : !writes)) {
     transaction_.broken = true;
     Error("ERR RAFT.ONCE takes a write command, or the EXEC of a transaction");
-    request_.clear();
+    DropRequest();
     return {};
   }
-  if (context_->out_of_memory && MayGrow(*command)) {
-    transaction_.broken = true;
-    Error("OOM command not allowed when used memory > 'maxmemory'.");
-    request_.clear();
+  const size_t expected_bytes = ExpectedReply(*command);
+  if (expected_bytes > room && (executes || (writes && !in_transaction_))) {
+    need_ = expected_bytes;
     return {};
   }
   if (executes) {
-    request_.clear();
-    return Execute(once, time_ms);
+    Action action = Execute(time_ms, expected_bytes);
+    DropRequest();
+    return action;
   }
   if (command->kind == CommandKind::kConnection) {
     HandleConnectionCommand(*command);
   } else if (in_transaction_) {
-    Queue(*command);
+    Enqueue(*command);
   } else if (command->kind == CommandKind::kPlain) {
     if (command->name == "unwatch") Unwatch();
     ExecuteHere(*command, time_ms);
-  } else if (command->name == "watch" && watched_bytes_ > context_->max_entry_bytes) {
-    RefuseSize();
+  } else if (command->name == "watch" && WatchesTooMuch()) {
+    Error("ERR too many keys are watched; send UNWATCH, or watch fewer");
   } else if (reads && slots_.empty()) {
     return Read(time_ms);
-  } else if (writes || (reads && command->name != "watch" && logged_reads_ < kMaxLoggedReads)) {
+  } else if (writes || (reads && command->name != "watch" && logged_reads_ < kMaxLoggedReads &&
+                        expected_bytes <= room)) {
     std::string data;
+    data.reserve(kHeaderBytes + SumOfSizes(request_, kLengthBytes));
+    EncodeHeader(Header(time_ms), &data);
     EncodeCommand(request_, &data);
-    request_.clear();
-    Action action = Write(Header(once, time_ms), data);
+    DropRequest();
+    Action action = Write(std::move(data), Amplifies(*command), expected_bytes);
     if (reads && action.kind != Action::Kind::kNone) {
       slots_.back().reads = true;
       ++logged_reads_;
@@ -163,12 +219,30 @@ Action Connection::Handle(uint64_t time_ms) {
     Action action = Issue(Action::Kind::kNode);
     action.arguments = std::exchange(request_, {});
     action.protocol = protocol_;
+    DropRequest();
     return action;
   } else {
     return {};
   }
-  request_.clear();
+  DropRequest();
   return {};
+}
+
+size_t Connection::ExpectedReply(const Command& command) const {
+  uint64_t replies = 0;
+  if (command.name == "exec") {
+    const bool is_logged = transaction_.writes || once_.session != 0 || !slots_.empty();
+    if (has_queued_commands() && is_logged) replies = transaction_.value_replies;
+  } else if (RepliesWithValues(command, request_)) {
+    replies = 1;
+  }
+  return static_cast<size_t>(std::min<uint64_t>(replies * context_->expected_reply_bytes,
+                                                context_->max_single_reply_bytes));
+}
+
+bool Connection::WatchesTooMuch() const {
+  return watched_bytes_ > context_->max_entry_bytes ||
+         watched_bytes_ + SumOfSizes(request_, kWatchedKeyBytes) > context_->max_single_reply_bytes;
 }
 
 void Connection::ExecuteHere(const Command& command, uint64_t time_ms) {
@@ -179,16 +253,25 @@ void Connection::ExecuteHere(const Command& command, uint64_t time_ms) {
   call.reply = &reply;
   call.now_ms = time_ms;
   call.max_memory = context_->max_memory;
+  reply.set_limit(context_->max_single_reply_bytes);
   command.execute(call);
+  if (!reply.is_cut()) return;
+  Free(&answer_);
+  Error("ERR the reply is too long; ask for less at a time");
 }
 
 void Connection::RefuseSize() {
+  if (context_->max_memory != 0 && context_->max_entry_bytes < kMaxEntryBytes) {
+    return Error("OOM the request is larger than " + std::to_string(context_->max_entry_bytes) +
+                 " bytes, which is the limit at this 'maxmemory'; send less or raise it");
+  }
   Error("ERR the request is larger than " + std::to_string(context_->max_entry_bytes) +
         " bytes, which is this server's limit");
 }
 
-bool Connection::TakeOnce(Once* once) {
-  if (!EqualIgnoringCase(request_[0], "RAFT.ONCE")) return true;
+bool Connection::TakeOnce() {
+  // A request that has waited has its number already.
+  if (once_.session != 0 || !EqualIgnoringCase(request_[0], "RAFT.ONCE")) return true;
   if (request_.size() < 4) {
     Error(WrongArity("raft.once"));
     return false;
@@ -199,7 +282,7 @@ bool Connection::TakeOnce(Once* once) {
     Error("ERR RAFT.ONCE takes a session id and a sequence number, both positive integers");
     return false;
   }
-  *once = {static_cast<uint64_t>(*session), static_cast<uint64_t>(*sequence)};
+  once_ = {static_cast<uint64_t>(*session), static_cast<uint64_t>(*sequence)};
   request_.erase(request_.begin(), request_.begin() + 3);
   return true;
 }
@@ -221,13 +304,15 @@ const Command* Connection::Check() {
   return nullptr;
 }
 
-void Connection::Queue(const Command& command) {
+void Connection::Enqueue(const Command& command) {
   if (command.name == "watch") return Error("ERR WATCH inside MULTI is not allowed");
   if (command.kind == CommandKind::kNode) {
     transaction_.broken = true;
     return Error("ERR Command not allowed inside a transaction");
   }
-  EncodeCommand(request_, &transaction_.commands);
+  if (!transaction_.broken) EncodeCommand(request_, &transaction_.commands);
+  transaction_.amplifies |= Amplifies(command);
+  transaction_.value_replies += RepliesWithValues(command, request_) ? 1 : 0;
   ++transaction_.size;
   transaction_.writes |= command.kind == CommandKind::kWrite;
   if (transaction_.commands.size() > context_->max_entry_bytes) {
@@ -238,14 +323,14 @@ void Connection::Queue(const Command& command) {
   Reply().SimpleString("QUEUED");
 }
 
-Action Connection::Execute(const Once& once, uint64_t time_ms) {
+Action Connection::Execute(uint64_t time_ms, size_t expected_bytes) {
   if (!in_transaction_) {
     Error("ERR EXEC without MULTI");
     return {};
   }
   in_transaction_ = false;
   const Transaction transaction = std::exchange(transaction_, {});
-  RequestHeader header = Header(once, time_ms);
+  RequestHeader header = Header(time_ms);
   header.transaction = true;
   for (const auto& [key, version] : watched_) header.watched.push_back({key, version});
   Unwatch();
@@ -253,28 +338,30 @@ Action Connection::Execute(const Once& once, uint64_t time_ms) {
     Error("EXECABORT Transaction discarded because of previous errors.");
     return {};
   }
-  if (transaction.writes || once.session != 0 || !slots_.empty()) {
-    return Write(header, transaction.commands);
+  std::string data;
+  EncodeHeader(header, &data);
+  data += transaction.commands;
+  if (transaction.writes || once_.session != 0 || !slots_.empty()) {
+    return Write(std::move(data), transaction.amplifies, expected_bytes);
   }
   Action action = Issue(Action::Kind::kRead);
-  EncodeHeader(header, &action.data);
-  action.data += transaction.commands;
+  action.data = std::move(data);
   return action;
 }
 
 Action Connection::Read(uint64_t time_ms) {
-  const RequestHeader header = Header({}, time_ms);
+  const RequestHeader header = Header(time_ms);
   Action action = Issue(Action::Kind::kRead);
   EncodeHeader(header, &action.data);
   size_t* const reads = &slots_.back().requests;
   while (true) {
     EncodeCommand(request_, &action.data);
-    request_.clear();
+    DropRequest();
     // Those that follow and only read are answered with it. Anything else waits.
     if (*reads == kMaxReads || !Parse() || !answer_.empty()) break;
     const Command* const command = FindCommand(request_[0]);
     if (command == nullptr || command->kind != CommandKind::kRead ||
-        !FitsArity(*command, request_.size())) {
+        !FitsArity(*command, request_.size()) || (command->name == "watch" && WatchesTooMuch())) {
       break;
     }
     last_command_ = command->name;
@@ -294,26 +381,27 @@ Action Connection::ReadOn() {
   return action;
 }
 
-RequestHeader Connection::Header(const Once& once, uint64_t time_ms) const {
+RequestHeader Connection::Header(uint64_t time_ms) const {
   RequestHeader header;
   header.protocol = protocol_;
   header.origin = context_->origin;
   header.ticket = context_->ticket + 1;
   header.time_ms = time_ms;
-  header.session = once.session;
-  header.sequence = once.sequence;
+  header.session = once_.session;
+  header.sequence = once_.sequence;
   return header;
 }
 
-Action Connection::Write(const RequestHeader& header, std::string_view commands) {
-  std::string data;
-  EncodeHeader(header, &data);
-  data += commands;
+Action Connection::Write(std::string data, bool amplifies, size_t expected_bytes) {
   if (data.size() > context_->max_entry_bytes) {
     RefuseSize();
     return {};
   }
+  context_->ExpectReply(data.size());
   Action action = Issue(Action::Kind::kWrite);
+  slots_.back().expected_bytes = expected_bytes;
+  expected_bytes_ += expected_bytes;
+  action.amplifies = amplifies;
   action.data = std::move(data);
   return action;
 }
@@ -335,6 +423,11 @@ void Connection::Complete(uint64_t ticket, Result result) {
       std::lower_bound(slots_.begin(), slots_.end(), ticket,
                        [](const Slot& each, uint64_t wanted) { return each.ticket < wanted; });
   if (slot == slots_.end() || slot->ticket != ticket || slot->complete) return;
+  if (slot->expected_bytes > 0) {
+    expected_bytes_ -= slot->expected_bytes;
+    context_->expected_reply_bytes -= context_->expected_reply_bytes / 8;
+    context_->ExpectReply(result.reply.size());
+  }
   if (!result.error.empty()) {
     result.reply.clear();
     for (; slot->requests > 0; --slot->requests) AppendError(result.error, &result.reply);
@@ -345,7 +438,7 @@ void Connection::Complete(uint64_t ticket, Result result) {
   }
   if (!result.rest.empty()) {
     // It is the first.
-    output_ += result.reply;
+    Emit(std::move(result.reply));
     unread_ = std::move(result.rest);
     slot->requests = result.rest_size;
     return;
@@ -357,25 +450,25 @@ void Connection::Complete(uint64_t ticket, Result result) {
   // While it waits there is only one.
   waiting_ = false;
   Release();
-  if (!slots_.empty() && output().size() + held_bytes_ > context_->max_reply_bytes) GiveUp();
+  if (!slots_.empty() && unsent_bytes() + held_bytes_ > context_->max_reply_bytes) GiveUp();
 }
 
 void Connection::GiveUp() {
-  slots_.clear();
+  slots_ = {};
   held_bytes_ = 0;
-  request_.clear();
+  expected_bytes_ = 0;
+  DropRequest();
   closing_ = true;
-  AppendError("ERR more than " + std::to_string(context_->max_reply_bytes) +
-                  " bytes of replies are unread; closing the connection, and the outcome of later "
-                  "commands is unknown",
-              &output_);
+  Error("ERR more than " + std::to_string(context_->max_reply_bytes) +
+        " bytes of replies are unread; closing the connection, and the outcome of later commands "
+        "is unknown");
+  Deliver();
 }
 
 void Connection::Deliver() {
   if (answer_.empty()) return;
   if (slots_.empty()) {
-    output_ += answer_;
-    answer_.clear();
+    Emit(std::exchange(answer_, {}));
   } else {
     held_bytes_ += answer_.size();
     const uint64_t ticket = slots_.back().ticket;
@@ -389,18 +482,35 @@ void Connection::Deliver() {
 void Connection::Release() {
   for (; !slots_.empty() && slots_.front().complete; slots_.pop_front()) {
     held_bytes_ -= slots_.front().reply.size();
-    output_ += slots_.front().reply;
+    Emit(std::move(slots_.front().reply));
+  }
+}
+
+void Connection::Emit(std::string reply) {
+  std::string& last = later_output_.empty() ? output_ : later_output_.back();
+  if (!output_.empty() &&
+      (!later_output_.empty() || last.size() + reply.size() > kMaxJoinedBytes)) {
+    later_bytes_ += reply.size();
+  }
+  if (last.empty() && reply.size() > last.capacity()) {
+    last = std::move(reply);
+  } else if (last.size() + reply.size() <= kMaxJoinedBytes) {
+    last += reply;
+  } else {
+    later_output_.push_back(std::move(reply));
   }
 }
 
 void Connection::Sent(size_t bytes) {
   sent_ += bytes;
-  // Moving the rest forward only when at least as much was sent keeps the cost linear.
-  if (sent_ >= output_.size() - sent_) {
-    output_.erase(0, sent_);
-    sent_ = 0;
-    if (output_.empty() && output_.capacity() > kMaxOutputBytes) Free(&output_);
-  }
+  if (sent_ < output_.size()) return;
+  sent_ = 0;
+  output_.clear();
+  if (output_.capacity() > kKeptCapacity) Free(&output_);
+  if (later_output_.empty()) return;
+  output_ = std::move(later_output_.front());
+  later_output_.pop_front();
+  later_bytes_ -= output_.size();
 }
 
 void Connection::HandleConnectionCommand(const Command& command) {
@@ -446,7 +556,7 @@ void Connection::Unwatch() {
 void Connection::Reset() {
   authenticated_ = context_->password.empty();
   protocol_ = Protocol::kResp2;
-  name_.clear();
+  Free(&name_);
   stale_ = false;
   in_transaction_ = false;
   Free(&transaction_.commands);

@@ -17,15 +17,17 @@
 #ifndef RAFT_WASM_REDIS_CONNECTION_H_
 #define RAFT_WASM_REDIS_CONNECTION_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
+#include <list>
 #include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "raft-wasm/redis/command.h"
+#include "raft-wasm/redis/connection_queue.h"
 #include "raft-wasm/redis/database.h"
 #include "raft-wasm/redis/reply.h"
 #include "raft-wasm/redis/request.h"
@@ -35,8 +37,16 @@ namespace redis {
 
 class Connection;
 
+inline constexpr size_t kMaxEntryBytes = size_t{64} << 20;
+
 // What the connections of a node share.
 struct ConnectionContext {
+  // Notes that a value of this size may exist.
+  void ExpectReply(uint64_t bytes) {
+    const auto possible = static_cast<size_t>(std::min<uint64_t>(bytes, max_single_reply_bytes));
+    expected_reply_bytes = std::max(expected_reply_bytes, possible);
+  }
+
   // As the Database's.
   uint64_t origin = 0;
   // The last that was given out.
@@ -45,11 +55,14 @@ struct ConnectionContext {
   // Commands that have arrived on all connections.
   uint64_t commands = 0;
   // Larger requests and entries are refused.
-  size_t max_entry_bytes = size_t{64} << 20;
+  size_t max_entry_bytes = kMaxEntryBytes;
   // A client that has more than this to read while it waits for other replies is disconnected.
   size_t max_reply_bytes = size_t{512} << 20;
-  // The node has hardly any memory left: commands that may take more are refused.
-  bool out_of_memory = false;
+  // The limit for one reply, and for the keys that one client watches.
+  size_t max_single_reply_bytes = kMaxReplySize;
+  // A reply from the log cannot wait for memory, and its size is unknown before. This much is set
+  // aside for each that may hold values. It rises with large values, and falls with small replies.
+  size_t expected_reply_bytes = 0;
   // The limit that CONFIG GET reports.
   uint64_t max_memory = 0;
   // The password of the user "default"; empty: none.
@@ -87,6 +100,8 @@ struct Action {
   uint64_t ticket = 0;
   std::string data;
   bool stale = false;
+  // Whether the write may add far more to the state than its own size.
+  bool amplifies = false;
   Arguments arguments;
   Protocol protocol = Protocol::kResp2;
 };
@@ -101,13 +116,24 @@ class Connection {
 
   // Whether to read from the client.
   bool WantsInput() const;
-  void Receive(std::string_view bytes) { input_.Append(bytes); }
+  void Receive(std::string_view bytes) {
+    input_.Append(bytes);
+    lacks_input_ = false;
+  }
   // The next thing to do. The time is in milliseconds since 1970, and becomes that of entries.
-  Action Next(uint64_t time_ms);
+  // `room` is how much more memory the connection may take. One request can exceed it.
+  Action Next(uint64_t time_ms, size_t room = SIZE_MAX);
+  // The room that the last call of Next would have needed to go on, or 0.
+  size_t need() const { return need_; }
+  // How much input has its memory already.
+  size_t expected_input() const { return input_.expected(); }
+  // The memory that the connection holds or has set aside, besides its own size.
+  size_t memory() const;
+  bool has_queued_commands() const { return in_transaction_ && !transaction_.broken; }
   // The outcome of an action, once. Others than this connection's are ignored.
   void Complete(uint64_t ticket, Result result);
 
-  // Replies that the client has not been sent.
+  // The next part of the replies that the client has not been sent.
   std::string_view output() const { return std::string_view(output_).substr(sent_); }
   void Sent(size_t bytes);
 
@@ -123,6 +149,8 @@ class Connection {
     // Whether it is a read that goes through the log.
     bool reads = false;
     bool complete = false;
+    // The memory that is set aside for the reply.
+    size_t expected_bytes = 0;
     std::string reply;
   };
   // The number of a command in a client's session; 0 if it has none.
@@ -135,6 +163,9 @@ class Connection {
     std::string commands;
     size_t size = 0;
     bool writes = false;
+    bool amplifies = false;
+    // How many of the commands may reply with values.
+    size_t value_replies = 0;
     // A command was refused.
     bool broken = false;
   };
@@ -144,23 +175,28 @@ class Connection {
   // Takes the next request off the input, unless there is one already.
   bool Parse();
   // Acts on the request at hand, which stays if it has to wait. What can be answered here is.
-  Action Handle(uint64_t time_ms);
+  Action Handle(uint64_t time_ms, size_t room);
+  // The memory to set aside if the request at hand goes through the log.
+  size_t ExpectedReply(const Command& command) const;
+  // Whether the keys of the WATCH at hand are too many.
+  bool WatchesTooMuch() const;
   // Takes what RAFT.ONCE adds to a command off the request.
-  bool TakeOnce(Once* once);
+  bool TakeOnce();
   // Finds the command. Null if there is none for this request, which has been answered.
   const Command* Check();
-  void Queue(const Command& command);
-  Action Execute(const Once& once, uint64_t time_ms);
+  void Enqueue(const Command& command);
+  Action Execute(uint64_t time_ms, size_t expected_bytes);
   Action Read(uint64_t time_ms);
   // Reads what the last action has left out.
   Action ReadOn();
-  Action Write(const RequestHeader& header, std::string_view commands);
+  Action Write(std::string data, bool amplifies, size_t expected_bytes);
+  void DropRequest();
   // Executes a command that needs no state.
   void ExecuteHere(const Command& command, uint64_t time_ms);
   // Begins an action: gives it a ticket, and its reply a place.
   Action Issue(Action::Kind kind);
   void RefuseSize();
-  RequestHeader Header(const Once& once, uint64_t time_ms) const;
+  RequestHeader Header(uint64_t time_ms) const;
 
   void HandleConnectionCommand(const Command& command);
   void Hello();
@@ -181,6 +217,9 @@ class Connection {
   void Error(std::string_view text) { Reply().Error(text); }
   // Puts what was answered here in its place among the replies.
   void Deliver();
+  // Adds to the output.
+  void Emit(std::string reply);
+  size_t unsent_bytes() const { return output().size() + later_bytes_; }
   // Hands out the replies whose turn it is.
   void Release();
   // Ends the connection, whatever still waits.
@@ -196,17 +235,28 @@ class Connection {
   std::string last_subcommand_;
   // The request at hand; empty if there is none.
   Arguments request_;
+  Once once_;
+  // Its memory, while it waits.
+  size_t request_bytes_ = 0;
+  // Whether all input has been parsed.
+  bool lacks_input_ = true;
+  size_t need_ = 0;
   // The answer to it, if it is given here.
   std::string answer_;
   // Oldest first; the first is never complete.
-  std::deque<Slot> slots_;
+  Queue<Slot> slots_;
   // How many of them are reads that go through the log.
   size_t logged_reads_ = 0;
   // How long the replies in them are.
   size_t held_bytes_ = 0;
+  // The sum of their expected_bytes.
+  size_t expected_bytes_ = 0;
   std::string output_;
   // How much of it was sent.
   size_t sent_ = 0;
+  // The output after it, and its size. Joining long replies would copy them again and again.
+  std::list<std::string> later_output_;
+  size_t later_bytes_ = 0;
   // Nothing goes on before the last action is complete.
   bool waiting_ = false;
   // What that has left out, until the client has taken the replies to the rest.

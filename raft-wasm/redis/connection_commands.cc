@@ -33,7 +33,8 @@ bool IsOneWord(std::string_view text) {
 bool Connection::SetName(std::string_view name) {
   const bool valid = IsOneWord(name);
   if (valid) {
-    name_ = name;
+    // Assigning would keep the memory of a longer name.
+    std::string(name).swap(name_);
   } else {
     Error("ERR Client names cannot contain spaces, newlines or special characters.");
   }
@@ -147,7 +148,7 @@ void Connection::SetLibraryInfo() {
   } else if (!IsOneWord(request_[3])) {
     Error("ERR " + attribute + " cannot contain spaces, newlines or special characters.");
   } else {
-    (is_name ? library_name_ : library_version_) = request_[3];
+    (is_name ? library_name_ : library_version_).swap(request_[3]);
     Reply().Ok();
   }
 }
@@ -157,9 +158,11 @@ void Connection::ListClients() {
   const auto& all = context_->connections;
   const bool by_type = request_.size() == 4 && EqualIgnoringCase(request_[2], "TYPE");
   const std::string type = by_type ? Lowercase(request_[3]) : "normal";
+  // The lines are copied into the reply.
+  const size_t most = context_->max_single_reply_bytes / 2;
   std::string lines;
   if (request_.size() > 3 && EqualIgnoringCase(request_[2], "ID")) {
-    for (size_t i = 3; i < request_.size() && lines.size() <= kMaxReplySize; ++i) {
+    for (size_t i = 3; i < request_.size() && lines.size() <= most; ++i) {
       const std::optional<int64_t> id = ParseInteger(request_[i]);
       if (!id.has_value()) return Error("ERR Invalid client ID");
       const auto found = all.find(static_cast<uint64_t>(*id));
@@ -169,12 +172,12 @@ void Connection::ListClients() {
     return Error(kSyntaxError);
   } else if (type == "normal") {
     for (const auto& [id, connection] : all) {
-      if (lines.size() <= kMaxReplySize) lines += connection->Describe(active_ms_);
+      if (lines.size() <= most) lines += connection->Describe(active_ms_);
     }
   } else if (type != "master" && type != "replica" && type != "slave" && type != "pubsub") {
     return Error("ERR Unknown client type '" + request_[3].substr(0, kMaxQuoted) + "'");
   }
-  if (lines.size() > kMaxReplySize) return Error("ERR the list is too long; ask for fewer IDs");
+  if (lines.size() > most) return Error("ERR the list is too long; ask for fewer IDs");
   Reply().Verbatim(lines);
 }
 
@@ -187,9 +190,7 @@ std::string Connection::Describe(uint64_t time_ms) const {
   const size_t transaction_bytes = in_transaction_ ? transaction_.commands.size() : 0;
   uint64_t argument_bytes = input_.argument_bytes();
   for (const std::string& argument : request_) argument_bytes += argument.size();
-  const uint64_t total_bytes = sizeof(*this) + input_.capacity() + argument_bytes +
-                               transaction_bytes + output_.capacity() + held_bytes_ +
-                               watched_bytes_;
+  const uint64_t total_bytes = sizeof(*this) + memory();
   return raft::Cat(
       "id=", id_, " addr=", socket_.remote_address, " laddr=", socket_.local_address,
       " fd=", socket_.fd, " name=", name_, " age=", seconds_since(socket_.accepted_ms),
@@ -198,8 +199,9 @@ std::string Connection::Describe(uint64_t time_ms) const {
       " qbuf=", input_.buffered(), " qbuf-free=", input_.capacity() - input_.buffered(),
       " argv-mem=", argument_bytes, " multi-mem=", transaction_bytes, " rbs=", output_.capacity(),
       " rbp=", output_.size(), " obl=", output().size(), " oll=", slots_.size(),
-      " omem=", held_bytes_, " tot-mem=", total_bytes, " events=", output().empty() ? "r" : "rw",
-      " cmd=", last_command_, last_command_ == "client" ? last_subcommand_ : "", " user=", kUser,
+      " omem=", held_bytes_ + later_bytes_, " tot-mem=", total_bytes,
+      " events=", output().empty() ? "r" : "rw", " cmd=", last_command_,
+      last_command_ == "client" ? last_subcommand_ : "", " user=", kUser,
       " redir=-1 resp=", static_cast<int>(protocol_), " lib-name=", library_name_,
       " lib-ver=", library_version_, "\n");
 }

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "raft-wasm/redis/memory.h"
@@ -123,15 +124,6 @@ TEST(Connection, AnswersOnceWhenAWatchedKeyHasChanged) {
             "+OK\r\n+QUEUED\r\n*-1\r\n+PONG\r\n");
 }
 
-TEST(Connection, LetsClientsFreeMemoryWhenThereIsNone) {
-  LoneNode node;
-  Connection client(&node.context);
-  EXPECT_EQ(node.Ask(&client, "SET a 1"), "+OK\r\n");
-  node.context.out_of_memory = true;
-  EXPECT_EQ(node.Ask(&client, "SET b 1\r\nGET a\r\nDEL a"),
-            "-OOM command not allowed when used memory > 'maxmemory'.\r\n$1\r\n1\r\n:1\r\n");
-}
-
 TEST(Connection, ClosesAfterAProtocolErrorOrQuit) {
   for (const std::string last : {"*1\r\n:5\r\n", "QUIT\r\n"}) {
     LoneNode node;
@@ -226,6 +218,74 @@ TEST(Connection, KeepsNoMemoryOfWhatIsOver) {
     node.Ask(&client, last);
     EXPECT_LT(UsedMemory(), before + kSize / 10);
   }
+}
+
+TEST(Connection, HoldsHardlyAnyMemoryWhileItIsIdle) {
+  LoneNode node;
+  Connection client(&node.context);
+  std::string pipeline;
+  for (int i = 0; i < 1000; ++i) pipeline += "SET a " + std::string(100, 'x') + "\r\nGET a\r\n";
+  Connection earlier(&node.context);
+  node.Ask(&earlier, pipeline);
+  const size_t before = UsedMemory();
+  client.Receive(pipeline);
+  std::vector<Action> actions;
+  for (Action action; (action = client.Next(0)).kind == Kind::kWrite;) actions.push_back(action);
+  for (const Action& action : std::exchange(actions, {}))
+    client.Complete(action.ticket, node.Do(action));
+  node.Serve(&client);
+  EXPECT_LT(client.memory(), 1024U);
+  EXPECT_LT(UsedMemory(), before + 1024);
+}
+
+TEST(Connection, CountsWhatItHolds) {
+  constexpr size_t kSize = 1'000'000;
+  const std::string large(kSize, 'x');
+  std::string tiny = "*1000000\r\n";
+  for (int i = 0; i < 100'000; ++i) tiny += "$1\r\nx\r\n";
+  for (const std::string& input :
+       {EncodeRequest({"SET", "a", large}).substr(0, kSize / 2), tiny,
+        EncodeRequest({"ECHO", large}), "MULTI\r\n" + EncodeRequest({"SET", "a", large}),
+        EncodeRequest({"WATCH", large}), EncodeRequest({"CLIENT", "SETNAME", large}),
+        EncodeRequest({"CLIENT", "SETINFO", "LIB-VER", large}),
+        "DEL a\r\n" + EncodeRequest({"INFO", large})}) {
+    LoneNode node;
+    Connection client(&node.context);
+    const size_t before = UsedMemory();
+    client.Receive(input);
+    for (Action action; (action = client.Next(0)).kind != Kind::kNone;) {
+      if (action.kind == Kind::kRead) client.Complete(action.ticket, node.Do(action));
+    }
+    EXPECT_GE(client.memory(), kSize) << input.substr(0, 30);
+    EXPECT_GE(client.memory() + kSize / 10, UsedMemory() - before) << input.substr(0, 30);
+  }
+}
+
+TEST(Connection, TakesMemoryForAnArgumentOnlyWhenThereIsRoom) {
+  LoneNode node;
+  Connection client(&node.context);
+  client.Receive("*2\r\n$4\r\nECHO\r\n$1000000\r\n");
+  client.Next(0, 900'000);
+  EXPECT_GT(client.need(), 900'000U);
+  EXPECT_LT(client.memory(), 1000U);
+  client.Next(0, 1'000'000);
+  EXPECT_EQ(client.need(), 0U);
+  EXPECT_EQ(client.expected_input(), 1'000'002U);
+}
+
+TEST(Connection, ProposesAWriteOnlyWithRoomForItsReply) {
+  LoneNode node;
+  Connection client(&node.context);
+  const std::string session = node.Ask(&client, "RAFT.SESSION").substr(1);
+  const std::string once = "RAFT.ONCE " + session.substr(0, session.size() - 2) + " 1 LPOP a";
+  node.Ask(&client, "RPUSH a first second");
+  node.context.ExpectReply(1'000'000);
+  client.Receive(once + "\r\n");
+  EXPECT_EQ(client.Next(0, 1000).kind, Kind::kNone);
+  EXPECT_EQ(client.need(), 1'000'000U);
+  // It has kept its number in the session.
+  EXPECT_EQ(node.Ask(&client, once), "$5\r\nfirst\r\n$5\r\nfirst\r\n");
+  EXPECT_LT(node.context.expected_reply_bytes, 1'000'000U);
 }
 
 TEST(Connection, WatchesNoMoreKeysThanItHasMemoryFor) {

@@ -12,6 +12,11 @@ constexpr std::string_view kLineEnd = "\r\n";
 constexpr int kMaxReplyDepth = 32;
 // Most requests have no more. What only was announced is given no more memory.
 constexpr int64_t kReservedArguments = 8;
+// The buffer that an idle connection keeps.
+constexpr size_t kKeptCapacity = 256;
+// From this size on, a reply grows by less than std::string would, and by enough for what ends it.
+constexpr size_t kLongReply = 64 << 10;
+constexpr size_t kReplyEnd = 256;
 
 bool IsBlank(char c) {
   return c == ' ' || c == '\t' || c == '\r' || c == '\n' || c == '\v' || c == '\f' || c == '\0';
@@ -30,6 +35,14 @@ std::optional<int64_t> ParseNumber(std::string_view text) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
   return value;
+}
+
+// Unlike reserve, this never doubles the capacity, and can lower it.
+void SetCapacity(size_t capacity, std::string* text) {
+  std::string grown;
+  grown.reserve(capacity);
+  grown.append(*text);
+  text->swap(grown);
 }
 
 void AppendLine(char type, std::string_view text, std::string* out) {
@@ -175,7 +188,19 @@ void RequestParser::Consume(size_t count) {
   if (position_ >= buffer_.size() - position_) {
     buffer_.erase(0, position_);
     position_ = 0;
+    if (buffer_.capacity() > std::max(kKeptCapacity, 4 * buffer_.size()))
+      SetCapacity(buffer_.size(), &buffer_);
   }
+}
+
+size_t RequestParser::lacking() const {
+  if (!bulk_missing_.has_value() || !IsKept()) return 0;
+  const size_t size = bulk_.size() + *bulk_missing_;
+  return size - std::min(size, bulk_.capacity());
+}
+
+void RequestParser::Reserve() {
+  if (lacking() > 0) SetCapacity(bulk_.size() + *bulk_missing_, &bulk_);
 }
 
 RequestParser::Outcome RequestParser::Next(Arguments* request) {
@@ -203,6 +228,7 @@ RequestParser::Outcome RequestParser::Next(Arguments* request) {
       Consume(end + kLineEnd.size());
       if (*count <= 0) continue;
       missing_arguments_ = *count;
+      max_request_size_ = next_max_request_size_;
       arguments_.reserve(static_cast<size_t>(std::min(*count, kReservedArguments)));
     }
     return NextArray(request);
@@ -246,13 +272,13 @@ RequestParser::Outcome RequestParser::NextArray(Arguments* request) {
       Consume(end + kLineEnd.size());
     }
     // Nothing is kept of a request that is too large.
-    const bool is_kept = request_size_ <= max_request_size_;
+    const bool is_kept = IsKept();
     const std::string_view here = Rest().substr(0, *bulk_missing_);
     if (is_kept) {
       bulk_.append(here);
     } else {
-      arguments_.clear();
-      bulk_ = std::string();
+      arguments_ = Arguments();
+      stored_bytes_ = 0;
     }
     *bulk_missing_ -= here.size();
     Consume(here.size());
@@ -261,13 +287,15 @@ RequestParser::Outcome RequestParser::NextArray(Arguments* request) {
       return Fail("Protocol error: expected CRLF after a bulk string");
     }
     Consume(kLineEnd.size());
+    stored_bytes_ += bulk_.size();
     if (is_kept) arguments_.push_back(std::move(bulk_));
     bulk_.clear();
     bulk_missing_.reset();
     --missing_arguments_;
   }
-  const bool is_kept = request_size_ <= max_request_size_;
+  const bool is_kept = IsKept();
   request_size_ = 0;
+  stored_bytes_ = 0;
   *request = std::exchange(arguments_, {});
   return is_kept ? Outcome::kRequest : Outcome::kTooLarge;
 }
@@ -284,6 +312,10 @@ void AppendError(std::string_view text, std::string* out) {
 void AppendInteger(int64_t value, std::string* out) { AppendNumber(':', value, out); }
 
 void AppendBulkString(std::string_view bytes, std::string* out) {
+  const size_t size = out->size() + bytes.size();
+  if (size >= kLongReply && size + kReplyEnd / 2 > out->capacity()) {
+    SetCapacity(std::max(size + kReplyEnd, out->size() + out->size() / 2), out);
+  }
   AppendHeader('$', bytes.size(), out);
   out->append(bytes);
   out->append(kLineEnd);

@@ -3,7 +3,7 @@
 //
 // The parsers own the bytes that they were given and have not used yet. They take input in pieces
 // of any size and hold at most one unfinished request or reply beyond the last piece, so their
-// memory is bounded by the limits below; a declared length reserves nothing before its bytes come.
+// memory is bounded by the limits below; a declared length reserves nothing by itself.
 #ifndef RAFT_WASM_REDIS_RESP_H_
 #define RAFT_WASM_REDIS_RESP_H_
 
@@ -49,17 +49,31 @@ class RequestParser {
 
   // `max_request_size` is for the arguments of a request together.
   explicit RequestParser(size_t max_request_size = kMaxRequestSize)
-      : max_request_size_(max_request_size) {}
+      : max_request_size_(max_request_size), next_max_request_size_(max_request_size) {}
 
   void Append(std::string_view bytes) { buffer_.append(bytes); }
 
   // Without authentication the lower limits apply. The default is true.
   void set_authenticated(bool authenticated) { authenticated_ = authenticated; }
+  // Applies from the next request on.
+  void set_max_request_size(size_t size) { next_max_request_size_ = size; }
   // Bytes that have not been parsed yet, and the memory of the buffer.
   size_t buffered() const { return Rest().size(); }
   size_t capacity() const { return buffer_.capacity(); }
   // Bytes of the arguments of the request that is arriving.
   uint64_t argument_bytes() const { return request_size_ - bulk_missing_.value_or(0); }
+  // All the memory that the parser holds.
+  size_t memory() const {
+    return buffer_.capacity() + bulk_.capacity() + arguments_.capacity() * sizeof(std::string) +
+           stored_bytes_;
+  }
+  // The memory that the argument that is arriving still needs, which Reserve takes.
+  size_t lacking() const;
+  void Reserve();
+  // How many bytes can be appended without taking memory for long.
+  size_t expected() const {
+    return bulk_missing_.has_value() && lacking() == 0 ? *bulk_missing_ + 2 : 0;
+  }
 
   // Takes the next request off the input. Empty requests are skipped, as Redis does.
   Outcome Next(Arguments* request);
@@ -70,11 +84,13 @@ class RequestParser {
  private:
   Outcome Fail(std::string error);
   std::string_view Rest() const { return std::string_view(buffer_).substr(position_); }
+  bool IsKept() const { return request_size_ <= max_request_size_; }
   void Consume(size_t count);
   Outcome NextInline(Arguments* request);
   Outcome NextArray(Arguments* request);
 
-  const size_t max_request_size_;
+  size_t max_request_size_;
+  size_t next_max_request_size_;
   bool authenticated_ = true;
   std::string buffer_;
   size_t position_ = 0;                 // what lies before it in buffer_ is used up
@@ -83,6 +99,7 @@ class RequestParser {
   std::string bulk_;                    // what has come of it
   Arguments arguments_;                 // arguments read so far; none if they are too large
   uint64_t request_size_ = 0;           // their sizes, summed: in a tab more than a size_t holds
+  size_t stored_bytes_ = 0;             // the memory of their contents
   std::string error_;
 };
 

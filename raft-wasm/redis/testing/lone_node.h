@@ -40,8 +40,11 @@ class LoneNode {
   }
 
   static std::string TakeOutput(Connection* connection) {
-    std::string output(connection->output());
-    connection->Sent(output.size());
+    std::string output;
+    while (!connection->output().empty()) {
+      output += connection->output();
+      connection->Sent(connection->output().size());
+    }
     return output;
   }
 
