@@ -71,7 +71,10 @@ void CatchUp::Judge(Follower* follower, bool gets_snapshot) {
   const bool has_caught_up =
       !gets_snapshot && (follower->position >= committed_ || lag <= bound_ / kOrdinaryFraction);
   const bool was_behind = follower->is_behind;
-  const bool is_there = HasAdvancedWithin(*follower, was_behind ? kCatchUpTimeouts : 1);
+  // One that loads a snapshot may be silent for long enough to lose its connection.
+  const bool is_there = (gets_snapshot || !follower->unreachable) &&
+                        (was_behind ? HasAdvancedWithin(*follower, kCatchUpTimeouts)
+                                    : follower->advanced_ticks >= now_ticks_ - 1);
   follower->is_behind =
       bound_ > 0 && is_there && HasEntriesFor(*follower) && lag <= bound_ && !has_caught_up;
   // Waiting for it would not have been in vain.
