@@ -11,6 +11,7 @@ import { languages } from './steps/languages.ts';
 import { machines } from './steps/machines.ts';
 import { outside } from './steps/outside.ts';
 import { raftd } from './steps/raftd.ts';
+import { raftdBackup } from './steps/raftd-backup.ts';
 import { simulation } from './steps/simulation.ts';
 import { start } from './steps/start.ts';
 import { troubleshooting } from './steps/troubleshooting.ts';
@@ -27,6 +28,7 @@ export const steps: Steps = {
   ...machines,
   ...outside,
   ...raftd,
+  ...raftdBackup,
   ...simulation,
   ...start,
   ...troubleshooting,
