@@ -157,7 +157,8 @@ class Restoring : public testing::Test {
     EXPECT_TRUE(database.memory_limits().empty());
     EXPECT_EQ(reader->info().membership.voters, (std::vector{NodeId(1), NodeId(5)}));
     const std::string reply = database.Read(0, Command(1, {"GET", "key"})).reply;
-    return reply.substr(4, reply.size() - 6);
+    const size_t start = reply.find('\n') + 1;
+    return reply.substr(start, reply.size() - start - 2);
   }
 
   std::unique_ptr<raft::SimulatedDisk> disk_ = std::make_unique<raft::SimulatedDisk>();
@@ -199,6 +200,25 @@ TEST_F(Restoring, ADirectoryMayHaveATornTailAndADamagedSnapshot) {
   EXPECT_TRUE(Says(said_.text, "an incomplete write of 4 bytes"));
   EXPECT_EQ(Value(), "abcdef");
   EXPECT_EQ(Files("old"), source);
+}
+
+TEST_F(Restoring, ADirectoryRefusesTheCommandsThatTheOldNodesRefused) {
+  options_ = Node("", "old", 3);
+  raft::MembershipChange removal;
+  removal.steps = {{raft::MembershipChangeType::kRemove, NodeId(1)}};
+  // Node 1 has no room for the first value, and is removed before the second.
+  const std::string refused(1000, 'Z');
+  const std::string accepted(1000, 'g');
+  Check(Start()->Save(
+      std::nullopt,
+      {{Term(2), Index(9), raft::EntryType::kNormal,
+        raft::Bytes(redis::EncodeMemoryLimits({{1, 1}, {2, 0}, {3, 0}}))},
+       Append(2, 10, refused),
+       {Term(2), Index(11), raft::EntryType::kMembershipChange, raft::EncodeChange(removal)},
+       Append(2, 12, accepted)},
+      nullptr));
+  ASSERT_EQ(Prepare(Node("old")), "");
+  EXPECT_EQ(Value(), "abcdef" + accepted);
 }
 
 TEST_F(Restoring, RefusesADamagedSourceBeforeItCreatesAnything) {

@@ -27,6 +27,21 @@ using raft::StatusCode;
 // The log is read in batches of this size, since it may be larger than the state.
 constexpr uint64_t kReplayBatchBytes = 4 << 20;
 
+// The members' memory limits decide which commands are refused, so a change of the members must
+// have the effect that it had on the old nodes.
+Status ReplayChange(const raft::Entry& entry, raft::Membership* membership,
+                    redis::Database* database) {
+  raft::MembershipChange change;
+  if (Status status = raft::DecodeChange(entry.data.view(), &change); !status.ok()) return status;
+  // Every node ignores a change that does not fit.
+  const raft::MembershipResult changed = raft::ApplyChange(*membership, change);
+  if (changed.status.ok()) *membership = changed.membership;
+  std::vector<uint64_t> members;
+  for (const raft::NodeId id : membership->Members()) members.push_back(id.value());
+  database->KeepLimitsOf(members);
+  return Status::Ok();
+}
+
 class FileSource final : public Source {
  public:
   explicit FileSource(std::unique_ptr<Reader> reader) : reader_(std::move(reader)) {}
@@ -136,8 +151,10 @@ class DirectorySource final : public Source {
     Status status = OpenSnapshot(&snapshot);
     if (status.ok()) status = database->Restore(snapshot.get());
     if (!status.ok()) return status;
-    return ForEachEntry([database](const raft::Entry& entry) {
-      if (entry.type != raft::EntryType::kNormal || entry.data.empty()) return Status::Ok();
+    raft::Membership membership = raft::FromConfState(snapshot->info().membership).membership;
+    return ForEachEntry([&](const raft::Entry& entry) {
+      if (entry.type != raft::EntryType::kNormal) return ReplayChange(entry, &membership, database);
+      if (entry.data.empty()) return Status::Ok();
       redis::Applied applied;
       const Status outcome = database->Apply(entry.index, entry.data.view(), &applied);
       // Every node skips such an entry.
