@@ -50,6 +50,8 @@ int Fail(const std::string& message, int status) {
 int SaveBackup(const raftd::Options& options) {
   // An interrupted backup removes its temporary file.
   for (const int signal : {SIGHUP, SIGINT, SIGTERM}) std::signal(signal, RequestStop);
+  // So does one that reaches the limit on file sizes.
+  std::signal(SIGXFSZ, SIG_IGN);
   std::string summary;
   const raft::Status status = raftd::backup::Save(options, &stop_requested, &summary);
   if (!status.ok()) return Fail("the backup failed: " + status.message(), kFailed);

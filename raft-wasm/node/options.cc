@@ -1,9 +1,11 @@
 #include "raft-wasm/node/options.h"
 
+#include <libgen.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <cstdlib>
 #include <set>
 
@@ -155,6 +157,16 @@ Status CheckPorts(const Options& options) {
   return Status::Ok();
 }
 
+// Whether the directory that contains `path` is `directory`, or lies below it.
+bool IsInside(std::string path, const std::string& directory) {
+  const auto resolve = [](const std::string& name) {
+    std::array<char, PATH_MAX> resolved = {};
+    return realpath(name.c_str(), resolved.data()) == nullptr ? "" : Cat(resolved.data(), "/");
+  };
+  const std::string outer = resolve(directory);
+  return !outer.empty() && resolve(dirname(path.data())).starts_with(outer);
+}
+
 Status Check(const Options& options) {
   if (options.id == raft::kNoNode) {
     return InvalidOption("--id is missing; give this node a number, or see raftd --help");
@@ -178,6 +190,9 @@ Status Check(const Options& options) {
     return InvalidOption(
         "--restore starts a new cluster, so --peers must name this node; a node that joins gets "
         "the data from the cluster, without --restore");
+  }
+  if (!options.restore.empty() && IsInside(options.data, options.restore)) {
+    return InvalidOption("--data is inside the source of --restore; name a directory elsewhere");
   }
   if (options.recording_data && !options.password.empty()) {
     return InvalidOption(

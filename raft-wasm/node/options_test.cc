@@ -52,6 +52,7 @@ TEST(Options, SayWhatIsWrongAndWhatToDo) {
       {With({"--join", "a:1"}), "exclude each other"},
       {{"--id", "1", "--join", "a:1", "--address", "b:1", "--data", "d", "--restore", "f"},
        "--restore starts a new cluster"},
+      {With({"--restore", "."}), "--data is inside the source"},
       {{"restore", "f"}, "with --restore SOURCE"},
       {With({"--backup", "f"}), "run raftd backup HOST:PORT FILE"},
       {{"backup", "a:1"}, "usage: raftd backup HOST:PORT FILE"},

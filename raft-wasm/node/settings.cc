@@ -217,7 +217,7 @@ constexpr auto kAllSettings = std::to_array<Setting>({
     {kMembership, "restore", "SOURCE",
      "Start a new cluster with the data of a backup file, or of a stopped node's directory. Give "
      "each node in --peers the same source and an empty --data directory. The cluster's name gets "
-     "a suffix that keeps the old nodes out.",
+     "a suffix that keeps the old nodes out. To restore the same source again, change --cluster.",
      kValue<&Options::restore>},
     {kSecurity, "password-file", "FILE",
      "A file with the password that clients must send with AUTH or HELLO.",
