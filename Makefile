@@ -15,7 +15,7 @@
 # make gallery  build well-known programs and applications for the tab; PROGRAM=redis: one; TEST=1: test them, too
 # make upstream-tests  run the test suites of PostgreSQL, MariaDB, Redis, Valkey and CPython; PROGRAM=postgres-18: of one port
 # make soak     programs in tabs that nobody looks at, for 15 minutes: SECONDS=900
-# make sim      run simulated Raft clusters until one goes wrong: SEEDS=100000, from SEED=1 on
+# make sim      run simulated Raft clusters until one goes wrong, also under load: SEEDS=100000, from SEED=1 on
 # make sim-proof  find published bugs with the simulator, and run raftd under it: SCENARIO='redis-* lmdb' SEEDS=100 SEED=1
 # make jepsen   stop, kill, part and change clusters of raftd while clients write: ROUNDS=100 SEED=1; in tabs: BROWSER=chromium|firefox
 # make machines do that to tabs and native nodes on machines of their own, joined by NATS: ROUNDS=20 SEED=1
@@ -271,6 +271,11 @@ newcomer:
 
 sim: native-programs
 	@build/native/raft-sim/explore --seeds $(or $(SEEDS),10000) $(if $(SEED),--first-seed $(SEED))
+	@# A seed under load takes about ten times as long.
+	@for scenario in load-absences load-everything; do \
+	  build/native/raft-sim/explore --scenario $$scenario --seeds $$((($(or $(SEEDS),10000) + 19) / 20)) \
+	    $(if $(SEED),--first-seed $(SEED)) || exit; \
+	done
 
 bench: setup-tests typescript
 	@$(if $(LONG),BACKTAB_LONG=1) $(node) bench/main.ts $(SUITE)

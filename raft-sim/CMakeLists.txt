@@ -1,7 +1,7 @@
 # raft-sim: what judges clusters from outside: whether their clients saw a linearizable object.
 add_library(raft-sim STATIC
-  action.cc clients.cc faults.cc histories.cc invariants.cc network.cc recording.cc
-  simulated_node.cc simulation.cc)
+  action.cc clients.cc faults.cc histories.cc invariants.cc load.cc load_checks.cc network.cc
+  recording.cc simulated_node.cc simulation.cc)
 target_compile_options(raft-sim PRIVATE -fno-exceptions -fno-rtti)
 target_link_libraries(raft-sim PUBLIC raft-key-value simulated-disk)
 
@@ -25,25 +25,40 @@ if(NOT CMAKE_CROSSCOMPILING)
   # Sanitizers make it ten times slower, and the planted bugs are the same.
   if(BACKTAB_SANITIZE)
     set(seeds 100)
+    set(load_seeds 4)
   else()
     set(seeds 1000)
+    set(load_seeds 30)
     # The same with bugs in it, which it has to find. Its own objects come before the libraries'.
     get_target_property(core_sources raft-core SOURCES)
     list(TRANSFORM core_sources PREPEND ../raft-core/)
     add_executable(find_planted_bugs
       find_planted_bugs.cc ${core_sources} ../raft-wasm/key_value_store.cc)
+    # Compiled apart, so that their local names cannot clash with those of the core.
+    get_target_property(storage_sources raft-storage SOURCES)
+    list(FILTER storage_sources EXCLUDE REGEX "^(posix_env|raftlog|salvage)[.]cc$")
+    list(TRANSFORM storage_sources PREPEND ../raft-storage/)
+    add_library(planted-storage OBJECT EXCLUDE_FROM_ALL ${storage_sources})
+    target_compile_options(planted-storage PRIVATE -fno-exceptions -fno-rtti)
+    target_compile_definitions(planted-storage PRIVATE RAFT_PLANTED_BUGS)
+    target_link_libraries(planted-storage PRIVATE raft-core)
+    set_target_properties(planted-storage PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
     target_compile_options(find_planted_bugs PRIVATE -fno-exceptions -fno-rtti)
     target_compile_definitions(find_planted_bugs PRIVATE RAFT_PLANTED_BUGS)
-    target_link_libraries(find_planted_bugs PRIVATE raft-explore)
+    target_link_libraries(find_planted_bugs PRIVATE planted-storage raft-explore)
     set_target_properties(find_planted_bugs PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 12)
     add_test(NAME find_planted_bugs COMMAND find_planted_bugs)
   endif()
   # The commit's seed is known only when the test runs.
   add_test(NAME explore COMMAND sh -ec [=[
     "$0" --seeds "$1"
+    "$0" --seeds "$2" --scenario load-absences
+    "$0" --seeds "$2" --scenario load-everything
     test -n "$BACKTAB_COMMIT_SEED" || exit 0
     echo "BACKTAB_COMMIT_SEED=$BACKTAB_COMMIT_SEED"
-    "$0" --first-seed "$BACKTAB_COMMIT_SEED"]=] $<TARGET_FILE:explore> ${seeds})
+    "$0" --first-seed "$BACKTAB_COMMIT_SEED"
+    "$0" --first-seed "$BACKTAB_COMMIT_SEED" --scenario load-everything]=]
+    $<TARGET_FILE:explore> ${seeds} ${load_seeds})
 
   add_executable(judge_history judge_history.cc)
   target_compile_options(judge_history PRIVATE -fno-exceptions -fno-rtti)

@@ -69,6 +69,10 @@ const std::vector<Scenario>& Scenarios() {
       {"disks", {Kind::kFullDisk, Kind::kDiskError, Kind::kDamage, Kind::kTornWrite}},
       {"members", {Kind::kMembership, Kind::kTransfer, Kind::kCampaign, Kind::kKill}},
       {"everything", {}},
+      // Under sustained load: without faults, with nodes that are absent, and with all faults too.
+      {"load", {}},
+      {"load-absences", {}},
+      {"load-everything", {}},
   };
   return scenarios;
 }
@@ -136,7 +140,7 @@ bool DrawPlan(std::string_view scenario, uint64_t nodes, uint64_t active_ms, Ran
     const auto& kinds = found->kinds;
     // Of everything each run has about half, as many faults at once hide what a few would show
     // (swarm testing).
-    const bool in_use = scenario == "everything"
+    const bool in_use = scenario.ends_with("everything")
                             ? random->Below(2) == 0
                             : std::find(kinds.begin(), kinds.end(), trait.kind) != kinds.end();
     if (in_use) drawn.insert(drawn.end(), trait.weight, &trait);

@@ -91,7 +91,8 @@ std::optional<Finding> FindFailure(const Exploration& exploration) {
     }
     for (uint64_t seed = exploration.first_seed + job; seed < std::min(end, failed->load());
          seed += exploration.jobs) {
-      if (ViolationOf(draw(seed)).empty()) continue;
+      const std::string violation = ViolationOf(draw(seed));
+      if (violation.empty() || violation.find(exploration.symptom) == std::string::npos) continue;
       uint64_t lowest = failed->load();
       while (seed < lowest && !failed->compare_exchange_weak(lowest, seed)) {
       }
@@ -144,8 +145,9 @@ std::string Report(const Finding& finding, const Finding& shorter) {
 std::string Command(const SimulationOptions& options) {
   std::string actions;
   for (const Action& action : options.actions) actions += ToText(action) + ";";
+  const char* const unloaded = options.starts_fail ? "starts" : "calm";
   return Cat("simulate --seed ", options.seed, " --nodes ", options.nodes, " --scenario ",
-             options.starts_fail ? "starts" : "calm", " --actions '", actions, "'");
+             options.loaded ? "load" : unloaded, " --actions '", actions, "'");
 }
 
 }  // namespace raft::sim

@@ -16,6 +16,8 @@ struct Exploration {
   // 0: as the seed says.
   uint64_t nodes = 0;
   std::string scenario = "everything";
+  // Only failures count whose description contains this.
+  std::string symptom;
   // How many processes run at once.
   uint64_t jobs = 1;
 };

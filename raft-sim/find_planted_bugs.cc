@@ -23,18 +23,25 @@ constexpr struct {
   // One that has found it. After a change to what seeds mean another may be the first.
   uint64_t seed;
   const char* name;
+  const char* scenario = "everything";
+  // Part of what has to be reported, if any failure will not do.
+  const char* symptom = "";
 } kBugs[] = {
     {Bug::kSecondVote, 2, "votes again in a term"},
     {Bug::kVoteForShortLog, 1, "votes for candidates that lack entries"},
     {Bug::kForgottenVote, 1, "restarts without its vote"},
     {Bug::kEarlyPromise, 1, "answers before term, vote and entries are durable"},
     {Bug::kOldTermByCounting, 1438, "commits entries of earlier terms by counting"},
-    {Bug::kUncheckedRead, 90, "reads as leader without asking whether it still is one"},
+    {Bug::kUncheckedRead, 237, "reads as leader without asking whether it still is one"},
     {Bug::kReadInNewTerm, 373, "reads as leader before it knows how far others committed"},
     {Bug::kTruncatedByOldNews, 1, "cuts off entries because of a late message"},
     {Bug::kOneMajority, 29'867, "in a joint configuration elects by the new voters alone"},
     {Bug::kAppliedTwice, 2, "applies a repeated command again"},
     {Bug::kLaterState, 1, "saves what was applied since the snapshot was begun"},
+    {Bug::kLogNotKept, 2, "drops the log that a follower needs after a snapshot", "load-absences",
+     "endless catch-up"},
+    {Bug::kSnapshotPerChange, 1, "makes a snapshot after each membership change", "load-absences",
+     "storm of snapshots"},
 };
 
 constexpr char kUsage[] =
@@ -73,12 +80,14 @@ int main(int argc, char** argv) {
   exploration.jobs = static_cast<uint64_t>(std::max(sysconf(_SC_NPROCESSORS_ONLN), 1L));
   int status = 0;
   bool chosen = false;
-  for (const auto& [bug, seed, name] : kBugs) {
+  for (const auto& [bug, seed, name, scenario, symptom] : kBugs) {
     if (argc > 2 && std::strstr(name, argv[2]) == nullptr) continue;
     chosen = true;
     raft::planted_bug = bug;
     raft::sim::Exploration known;
     known.first_seed = seed;
+    known.scenario = exploration.scenario = scenario;
+    known.symptom = exploration.symptom = symptom;
     std::optional<raft::sim::Finding> finding;
     if (argc == 1) finding = FindFailure(known);
     if (!finding.has_value()) finding = FindFailure(exploration);

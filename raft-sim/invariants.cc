@@ -1,6 +1,7 @@
 #include "raft-sim/invariants.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 
 namespace raft::sim {
@@ -144,9 +145,23 @@ void Invariants::Applied(NodeId node, const Entry& entry) {
   }
 }
 
+std::optional<Entry> Invariants::CommittedEntry(Index index) const {
+  const auto committed = committed_.find(index);
+  if (committed == committed_.end()) return std::nullopt;
+  const auto known = entries_.find({index, committed->second.term});
+  if (known == entries_.end()) return std::nullopt;
+  Entry entry;
+  entry.index = index;
+  entry.term = committed->second.term;
+  entry.type = known->second.type;
+  entry.data = known->second.data;
+  return entry;
+}
+
 void Invariants::HasState(NodeId node, Index index, std::string_view state) {
-  const auto [known, added] = states_.try_emplace(index, state);
-  if (known->second != state) {
+  const size_t hash = std::hash<std::string_view>()(state);
+  const auto [known, added] = states_.try_emplace(index, hash);
+  if (known->second != hash) {
     Violate("node ", node, " holds another state after entry ", index, " than others do");
   }
 }

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,6 +40,8 @@ class Invariants {
 
   // How far the group has committed.
   Index committed() const { return committed_.empty() ? Index() : committed_.rbegin()->first; }
+  // None if no node was seen to commit the index, as with the first one of a group.
+  std::optional<Entry> CommittedEntry(Index index) const;
 
  private:
   // An entry, and what every log that holds it must hold before it.
@@ -78,7 +81,8 @@ class Invariants {
   std::map<std::pair<Index, Term>, Known> entries_;
   std::map<Index, Committed> committed_;
   std::map<Term, NodeId> leaders_;
-  std::map<Index, std::string> states_;
+  // Hashes, since states may be large.
+  std::map<Index, size_t> states_;
   std::string violation_;
 };
 

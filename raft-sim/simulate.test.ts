@@ -33,6 +33,13 @@ for (const scenario of ['calm', 'members', 'everything']) {
   }
 }
 
+test('under load, a first member that starts late loads one snapshot and catches up', () => {
+  const args = ['--scenario', 'load', '--seed', '3', '--nodes', '3', '--actions'];
+  const trace = native([...args, '0 kill 3 0 9000']);
+  assert.equal(trace.match(/^\S+ node 3 has loaded a snapshot /gm)?.length, 1);
+  assert.match(trace, /the load goes on$.*caught up$.*kept up$.*deleted their keys$.*all well$/ms);
+});
+
 test('a trace is the same line by line', () => compare(['--seed', '6']));
 
 test('a recording has every line of the trace, and what is done by hand', () => {

@@ -17,11 +17,12 @@ std::string NameOf(const Command& command) {
 
 }  // namespace
 
-SimulatedNode::SimulatedNode(const ReplicaOptions& options, size_t part_bytes,
+SimulatedNode::SimulatedNode(const ReplicaOptions& options, size_t part_bytes, const Speeds& speeds,
                              uint64_t session_timeout_ms, uint64_t seed, Invariants* invariants,
                              Logger* logger)
     : options_(options),
       part_bytes_(part_bytes),
+      speeds_(speeds),
       invariants_(invariants),
       logger_(logger),
       random_(seed),
@@ -96,10 +97,24 @@ Status SimulatedNode::Work() {
   return status;
 }
 
+uint64_t SimulatedNode::BusyUs() const {
+  const DiskTraffic& traffic = disk_->traffic();
+  return TransferUs(traffic.written_bytes, speeds_.write_rate) +
+         TransferUs(traffic.read_bytes, speeds_.read_rate) + traffic.syncs * speeds_.sync_us +
+         TransferUs(restored_bytes_, speeds_.restore_rate);
+}
+
+uint64_t SimulatedNode::TakeBusyUs() {
+  const uint64_t busy_us = BusyUs();
+  disk_->ResetTraffic();
+  restored_bytes_ = 0;
+  return busy_us;
+}
+
 void SimulatedNode::Send(const Message& message) {
   invariants_->Check(protocol());
   invariants_->Sent(protocol(), message);
-  messages_.push_back(message);
+  messages_.push_back({message, BusyUs()});
 }
 
 void SimulatedNode::Apply(const Entry& entry) {
@@ -135,6 +150,7 @@ Status SimulatedNode::Save(SnapshotWriter* writer) { return writer->Append(store
 
 std::unique_ptr<StateSaver> SimulatedNode::BeginSave(SnapshotWriter* writer) {
   invariants_->HasState(id(), replica_->applied().index, store_.Encode());
+  last_snapshot_ = {SnapshotNote::Origin::kState, replica_->applied().index, store_.bytes()};
   return part_bytes_ == 0 ? nullptr : store_.BeginSave(part_bytes_, writer);
 }
 
@@ -142,7 +158,12 @@ Status SimulatedNode::Restore(SnapshotReader* reader) {
   std::string state;
   Status status = ReadWholeState(reader, &state);
   if (status.ok()) status = store_.Decode(state);
-  if (status.ok()) invariants_->HasState(id(), reader->info().position.index, store_.Encode());
+  if (!status.ok()) return status;
+  const Index index = reader->info().position.index;
+  invariants_->HasState(id(), index, store_.Encode());
+  restored_bytes_ += state.size();
+  last_snapshot_ = {up() ? SnapshotNote::Origin::kLeader : SnapshotNote::Origin::kDisk, index,
+                    store_.bytes()};
   return status;
 }
 

@@ -5,6 +5,7 @@
 
 #include "raft-core/check.h"
 #include "raft-core/message_codec.h"
+#include "raft-sim/draw.h"
 
 namespace raft::sim {
 namespace {
@@ -12,11 +13,6 @@ namespace {
 constexpr uint64_t kSessionTimeoutMs = 3000;
 // How long a quiet cluster may take. Some of its elections may fail by chance.
 constexpr uint64_t kPatienceUs = 30'000 * kMs;
-
-template <class T>
-T Draw(RandomSource* random, std::initializer_list<T> values) {
-  return values.begin()[random->Below(values.size())];
-}
 
 ReplicaOptions DrawReplicaOptions(RandomSource* random) {
   const auto coin = [random] { return random->Below(2) == 0; };
@@ -34,9 +30,9 @@ ReplicaOptions DrawReplicaOptions(RandomSource* random) {
     config.read_mode = ReadMode::kLease;
     config.lease_margin_ticks = 2;
   }
-  config.max_message_bytes = Draw<uint64_t>(random, {0, 100, 1000, kNoLimit});
-  config.max_inflight_messages = Draw<size_t>(random, {1, 4, 256});
-  config.max_uncommitted_bytes = Draw<uint64_t>(random, {0, 1000});
+  config.max_message_bytes = Draw(random, {0, 100, 1000, kNoLimit});
+  config.max_inflight_messages = static_cast<size_t>(Draw(random, {1, 4, 256}));
+  config.max_uncommitted_bytes = Draw(random, {0, 1000});
   config.disable_proposal_forwarding = coin();
   config.step_down_on_removal = coin();
   return options;
@@ -49,13 +45,17 @@ SimulationOptions DrawOptions(uint64_t seed, uint64_t nodes, std::string_view sc
   SeededRandom random(seed);
   SimulationOptions options;
   options.seed = seed;
-  const uint64_t drawn = 3 + random.Below(5);
+  options.loaded = scenario.starts_with("load");
+  const uint64_t drawn = options.loaded ? Draw(&random, {3, 3, 3, 4, 5}) : 3 + random.Below(5);
   options.nodes = nodes == 0 ? drawn : nodes;
   options.active_ms = active_ms;
   options.starts_fail = scenario != "calm";
   const bool known =
       DrawPlan(scenario, options.nodes, options.active_ms, &random, &options.actions);
   RAFT_CHECK(known, "no scenario ", scenario);
+  if (scenario.starts_with("load-")) {
+    DrawAbsences(options.nodes, options.active_ms, &random, &options.actions);
+  }
   return options;
 }
 
@@ -63,11 +63,19 @@ Simulation::Simulation(const SimulationOptions& options, Trace* trace)
     : trace_(trace),
       random_(options.seed),
       network_(options.seed + 1),
-      clients_(2 + options.seed % 4, &random_),
+      load_(options.loaded ? std::optional(DrawLoad(options.seed)) : std::nullopt),
+      clients_(2 + options.seed % 4, load_.has_value() ? load_->writers : Writers(), &random_),
       connections_(clients_.count()),
-      replica_options_(DrawReplicaOptions(&random_)),
+      replica_options_(load_.has_value() ? load_->replica : DrawReplicaOptions(&random_)),
       starts_fail_(options.starts_fail) {
-  if (starts_fail_ && options.seed % 4 < 2) {
+  if (load_.has_value()) {
+    trace_->Add("load: ", ToText(*load_));
+    load_checks_.emplace(&*load_, &clients_, &invariants_, trace_);
+    snapshot_part_bytes_ = static_cast<size_t>(load_->part_bytes);
+    if (load_->delete_at_ms > 0) {
+      At(load_->delete_at_ms * kMs, [this] { clients_.BeginDeleting(); });
+    }
+  } else if (starts_fail_ && options.seed % 4 < 2) {
     SeededRandom parts(options.seed + 2);
     // So small and so often that much happens meanwhile: a whole state has about 200 bytes.
     snapshot_part_bytes_ = 1 + parts.Below(4);
@@ -86,7 +94,7 @@ Simulation::Simulation(const SimulationOptions& options, Trace* trace)
       if (phase_ == Phase::kActive) Do(action);
     });
   }
-  At(options.active_ms * kMs, [this] { BeginQuiet(); });
+  At(options.active_ms * kMs, [this] { load_.has_value() ? BeginCalm() : BeginQuiet(); });
   Operate();
 }
 
@@ -107,8 +115,13 @@ void Simulation::At(uint64_t delay_us, std::function<void()> event) {
 void Simulation::AtNode(uint64_t delay_us, Member* member, std::function<void()> event) {
   At(delay_us, [this, member, life = member->life, event = std::move(event)] {
     if (!member->node.up() || member->life != life) return;
-    if (now_us_ < member->paused_until_us) {
-      AtNode(std::min(member->paused_until_us - now_us_, 10 * kMs), member, event);
+    if (now_us_ < member->busy_until_us) {
+      AtNode(member->busy_until_us - now_us_, member, event);
+    } else if (now_us_ < member->paused_until_us) {
+      const uint64_t wait_us = std::min(member->paused_until_us - now_us_, 10 * kMs);
+      // Under load links keep their order, so later events have to wait behind this one.
+      if (load_.has_value()) member->busy_until_us = now_us_ + wait_us;
+      AtNode(wait_us, member, event);
     } else {
       event();
     }
@@ -122,8 +135,15 @@ Simulation::Member* Simulation::AddNode(const ConfState& first_members) {
   ReplicaOptions options = replica_options_;
   options.identity.node = id;
   options.first_members = first_members;
-  const auto [member, added] = members_.try_emplace(
-      id, options, snapshot_part_bytes_, kSessionTimeoutMs, Below(1 << 30), &invariants_, trace_);
+  Speeds speeds;
+  if (load_.has_value()) {
+    speeds = load_->SpeedsOf(id);
+    network_.SetSpeeds(id, speeds);
+    trace_->Add("node ", id, &load_->SpeedsOf(id) == &load_->slow ? " is slow" : " is fast");
+  }
+  const auto [member, added] =
+      members_.try_emplace(id, options, snapshot_part_bytes_, speeds, kSessionTimeoutMs,
+                           Below(1 << 30), &invariants_, trace_);
   return &member->second;
 }
 
@@ -137,6 +157,7 @@ void Simulation::Start(Member* member) {
     }
   }
   const Status status = member->node.Start(now_us_);
+  member->busy_until_us = now_us_ + member->node.TakeBusyUs();
   if (!status.ok()) {
     trace_->Add("node ", member->node.id(), " cannot start: ", status.message());
     if (status.code() == StatusCode::kCorruption) {
@@ -151,6 +172,9 @@ void Simulation::Start(Member* member) {
   ++member->life;
   member->working = false;
   Tick(member);
+  if (!load_checks_.has_value()) return;
+  load_checks_->CheckNode(&member->node);
+  AtNode(0, member, [this, member] { Announce(member); });
 }
 
 void Simulation::Stop(Member* member, const std::optional<Survival>& survival, uint64_t down_us) {
@@ -171,6 +195,18 @@ void Simulation::Tick(Member* member) {
          [this, member] { Tick(member); });
 }
 
+void Simulation::Announce(Member* member) {
+  SimulatedNode& node = member->node;
+  if (load_checks_->IsAnnounced(node)) return;
+  if (node.raft().leader() != kNoNode && node.raft().membership().Members().Contains(node.id())) {
+    MembershipChange change;
+    change.steps = {{MembershipChangeType::kUpdate, node.id()}};
+    static_cast<void>(node.replica()->ProposeMembershipChange(change));
+    Wake(member);
+  }
+  AtNode(kElectionUs, member, [this, member] { Announce(member); });
+}
+
 void Simulation::Wake(Member* member) {
   if (member->working) return;
   member->working = true;
@@ -182,14 +218,28 @@ void Simulation::Wake(Member* member) {
 void Simulation::Work(Member* member) {
   SimulatedNode& node = member->node;
   member->working = false;
-  node.disk()->SetCapacity(now_us_ < member->full_until_us ? 0 : kNoLimit);
+  const bool is_full = now_us_ < member->full_until_us;
+  node.disk()->SetCapacity(is_full ? 0 : kNoLimit);
+  if (is_full && load_checks_.has_value()) load_checks_->DiskIsFull(node.id());
   const Status status = node.Work();
   const NodeId leader = node.raft().leader();
-  for (const Message& message : node.TakeMessages()) Transmit(member, message);
+  const uint64_t busy_us = node.TakeBusyUs();
+  member->busy_until_us = now_us_ + busy_us;
+  for (SimulatedNode::Outgoing& outgoing : node.TakeMessages()) {
+    if (outgoing.after_us == 0) {
+      Transmit(member, outgoing.message);
+      continue;
+    }
+    At(outgoing.after_us,
+       [this, member, life = member->life, message = std::move(outgoing.message)] {
+         if (member->node.up() && member->life == life) Transmit(member, message);
+       });
+  }
   for (const Answer& answer : node.TakeAnswers()) {
-    At(100 + Below(1000), [this, answer, leader] { Hear(answer, leader); });
+    At(busy_us + 100 + Below(1000), [this, answer, leader] { Hear(answer, leader); });
   }
   if (status.ok()) {
+    if (load_checks_.has_value()) load_checks_->CheckNode(&node);
     if (node.HasWork()) Wake(member);
     return EndReign(member);
   }
@@ -199,15 +249,19 @@ void Simulation::Work(Member* member) {
 
 void Simulation::Transmit(Member* member, const Message& message) {
   const NodeId to = message.to;
-  const std::vector<uint64_t> copies = network_.Send(message.from, to, now_us_);
+  std::string bytes;
+  EncodeMessage(message, &bytes);
+  const std::vector<uint64_t> copies = network_.Send(message.from, to, bytes.size(), now_us_);
+  // Each stale refusal makes a leader send a window again. TCP delivers none.
+  if (load_checks_.has_value() && network_.KeepsOrder(now_us_)) {
+    load_checks_->CheckQueue(message.from, to, network_.QueuedBytes(message.from, to, now_us_));
+  }
   if (copies.empty() && Below(4) == 0) {
     AtNode(20 * kMs, member, [this, member, to] {
-      member->node.replica()->node()->ReportUnreachable(to);
+      member->node.replica()->ReportUnreachable(to);
       Wake(member);
     });
   }
-  std::string bytes;
-  EncodeMessage(message, &bytes);
   if (on_send_ && copies.empty()) on_send_(message, std::nullopt);
   for (const uint64_t delay_us : copies) {
     if (on_send_) on_send_(message, now_us_ + delay_us);
@@ -263,7 +317,9 @@ void Simulation::Ask(uint64_t client) {
       Wake(member);
     });
   }
-  At((100 + Below(200)) * kMs, [this, client, attempt] {
+  // A writer that gave up on a write which the leader holds back would add to the load.
+  const uint64_t patience_us = clients_.IsWriter(client) ? 4 * kElectionUs : kElectionUs;
+  At(patience_us + Below(200) * kMs, [this, client, attempt] {
     if (connections_[client].attempt != attempt) return;
     connections_[client].node = AnyNode();
     Ask(client);
@@ -278,21 +334,52 @@ void Simulation::Hear(const Answer& answer, NodeId leader) {
   trace_->Add("client ", answer.client, taken ? " has its answer " : " is refused ", answer.number);
   if (!taken) connection.node = leader != kNoNode && Below(4) > 0 ? leader : AnyNode();
   const uint64_t attempt = ++connection.attempt;
-  At((taken ? 1 + Below(25) : 5 + Below(30)) * kMs, [this, client = answer.client, attempt] {
+  const uint64_t pause_us = taken && clients_.IsWriter(answer.client)
+                                ? clients_.PauseUs(answer.client)
+                                : (taken ? 1 + Below(25) : 5 + Below(30)) * kMs;
+  At(pause_us, [this, client = answer.client, attempt] {
     if (connections_[client].attempt == attempt) Ask(client);
   });
 }
 
 // ---- phases ----
 
-void Simulation::BeginQuiet() {
-  trace_->Add("quiet");
-  phase_ = Phase::kQuiet;
+void Simulation::EndFaults() {
   Heal();
   for (auto& [id, member] : members_) {
     if (!member.node.up()) Start(&member);
   }
+}
+
+void Simulation::BeginCalm() {
+  phase_ = Phase::kCalm;
+  load_checks_->BeginCalm(now_us_);
+  EndFaults();
+  CheckProgressUnderLoad();
+}
+
+void Simulation::CheckProgressUnderLoad() {
+  Member* const leader = Leader();
+  std::vector<SimulatedNode*> group;
+  if (leader != nullptr) {
+    for (const NodeId id : leader->node.raft().membership().Members()) {
+      if (Member& member = members_.at(id); !member.damaged) group.push_back(&member.node);
+    }
+  }
+  if (load_checks_->CheckProgress(now_us_, leader == nullptr ? nullptr : &leader->node, group)) {
+    return BeginQuiet();
+  }
+  At(20 * kMs, [this] { CheckProgressUnderLoad(); });
+}
+
+void Simulation::BeginQuiet() {
+  trace_->Add("quiet");
+  phase_ = Phase::kQuiet;
+  EndFaults();
   clients_.BeginLastReads();
+  for (uint64_t client = 0; client < clients_.count(); ++client) {
+    if (clients_.IsWriter(client)) Ask(client);
+  }
   CheckProgress(now_us_ + kPatienceUs);
 }
 

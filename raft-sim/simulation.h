@@ -5,6 +5,9 @@
 // was down is up, and the cluster has to get over it: every client gets its answers, and all nodes
 // come to the same state. Then all nodes lose power at once, and once more. The invariants are
 // checked after every event, and in the end what the clients saw is judged.
+//
+// Under load, links and disks take time, and writers of large values join the clients. They go on
+// after the plan has ended, and it becomes quiet only when the cluster has passed LoadChecks.
 #ifndef RAFT_SIM_SIMULATION_H_
 #define RAFT_SIM_SIMULATION_H_
 
@@ -21,14 +24,13 @@
 #include "raft-sim/action.h"
 #include "raft-sim/clients.h"
 #include "raft-sim/invariants.h"
+#include "raft-sim/load.h"
+#include "raft-sim/load_checks.h"
 #include "raft-sim/network.h"
 #include "raft-sim/simulated_node.h"
 #include "raft-sim/trace.h"
 
 namespace raft::sim {
-
-// A millisecond in microseconds, in which simulations count.
-inline constexpr uint64_t kMs = 1000;
 
 // How long a plan lasts unless told otherwise.
 inline constexpr uint64_t kActiveMs = 4000;
@@ -46,10 +48,12 @@ struct SimulationOptions {
   // Whether power may be lost again while a node starts. Where it may, two of four seeds have nodes
   // that write their snapshots in parts.
   bool starts_fail = true;
+  // Whether the cluster is under the load that DrawLoad gives for the seed.
+  bool loaded = false;
 };
 
-// The options of a seed: 3 to 7 nodes, unless `nodes` says how many, and a plan. REQUIRES: there is
-// such a scenario.
+// The options of a seed: 3 to 7 nodes (under load, up to 5), unless `nodes` says how many, and a
+// plan. REQUIRES: there is such a scenario.
 SimulationOptions DrawOptions(uint64_t seed, uint64_t nodes, std::string_view scenario,
                               uint64_t active_ms = kActiveMs);
 
@@ -63,6 +67,8 @@ class Simulation {
     uint64_t life = 0;
     bool working = false;
     uint64_t paused_until_us = 0;
+    // It waits for its disk, or loads a snapshot.
+    uint64_t busy_until_us = 0;
     uint64_t full_until_us = 0;
     uint64_t down_until_us = 0;
     // How long it stays down when its disk fails.
@@ -97,7 +103,7 @@ class Simulation {
   const Clients& clients() const { return clients_; }
 
  private:
-  enum class Phase { kActive, kQuiet, kAfterPowerLoss, kOver };
+  enum class Phase { kActive, kCalm, kQuiet, kAfterPowerLoss, kOver };
   struct Connection {
     NodeId node;
     uint64_t attempt = 0;
@@ -106,7 +112,7 @@ class Simulation {
   uint64_t Below(uint64_t bound) { return random_.Below(bound); }
   void At(uint64_t delay_us, std::function<void()> event);
   // Something that happens in a node's process: never, if it has ended by then; later, if it is
-  // frozen.
+  // frozen or busy.
   void AtNode(uint64_t delay_us, Member* member, std::function<void()> event);
 
   // ---- nodes (simulation.cc) ----
@@ -115,6 +121,8 @@ class Simulation {
   // Without a survival the disk keeps its power.
   void Stop(Member* member, const std::optional<Survival>& survival, uint64_t down_us);
   void Tick(Member* member);
+  // As raftd does, a node proposes an update of itself again and again until it has applied one.
+  void Announce(Member* member);
   void Wake(Member* member);
   void Work(Member* member);
   void Transmit(Member* member, const Message& message);
@@ -147,6 +155,9 @@ class Simulation {
   void Operate();
 
   // ---- phases ----
+  void EndFaults();
+  void BeginCalm();
+  void CheckProgressUnderLoad();
   void BeginQuiet();
   void CheckProgress(uint64_t deadline_us);
   // Why the cluster has not come to rest; empty if it has.
@@ -156,7 +167,10 @@ class Simulation {
   SeededRandom random_;
   Invariants invariants_;
   Network network_;
+  const std::optional<Load> load_;
   Clients clients_;
+  // Only under load.
+  std::optional<LoadChecks> load_checks_;
   std::vector<Connection> connections_;
   ReplicaOptions replica_options_;
   // 0: snapshots are written at once.

@@ -114,6 +114,7 @@ CommandResult KeyValueStore::Apply(Index index, const Command& command) {
 CommandResult KeyValueStore::Execute(const Command& command) {
   const auto entry = values_.try_emplace(command.key).first;
   std::string& value = entry->second;
+  bytes_ -= value.size();
   CommandResult result = CommandResult::kDone;
   switch (command.kind) {
     case Command::Kind::kOpenSession:
@@ -132,6 +133,7 @@ CommandResult KeyValueStore::Execute(const Command& command) {
       }
       break;
   }
+  bytes_ += value.size();
   // It is the same as no value, and takes no memory so.
   if (value.empty()) values_.erase(entry);
   return result;
@@ -185,6 +187,8 @@ Status KeyValueStore::Decode(std::string_view encoded) {
   time_ms_ = decoded.time_ms_;
   sessions_ = std::move(decoded.sessions_);
   values_ = std::move(decoded.values_);
+  bytes_ = 0;
+  for (const auto& [key, value] : values_) bytes_ += value.size();
   return Status::Ok();
 }
 

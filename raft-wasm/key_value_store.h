@@ -71,6 +71,8 @@ class KeyValueStore {
   CommandResult Apply(Index index, const Command& command);
   // A key without value has the empty one.
   std::string_view Get(const std::string& key) const;
+  // The size of all values together.
+  uint64_t bytes() const { return bytes_; }
 
   // The whole state; the same text for the same state.
   std::string Encode() const;
@@ -95,6 +97,7 @@ class KeyValueStore {
   uint64_t time_ms_ = 0;
   std::map<Index, Session> sessions_;
   std::map<std::string, std::string, std::less<>> values_;
+  uint64_t bytes_ = 0;
 };
 
 }  // namespace raft

@@ -57,6 +57,22 @@ TEST(ThesisSection63, ACommandThatIsSentAgainHasItsFirstResult) {
   EXPECT_EQ(store.Apply(Index(5), command), CommandResult::kNotEqual);
 }
 
+TEST(KeyValueStore, CountsTheBytesOfItsValues) {
+  KeyValueStore store(kSessionTimeoutMs);
+  const Index session(1);
+  ASSERT_EQ(store.Apply(session, Open(0)), CommandResult::kDone);
+  ASSERT_EQ(store.Apply(Index(2), Append(session, 1, 0, "ab")), CommandResult::kDone);
+  ASSERT_EQ(store.Apply(Index(3), Append(session, 2, 0, "cde")), CommandResult::kDone);
+  EXPECT_EQ(store.bytes(), 5u);
+  const std::string encoded = store.Encode();
+  Command put = Append(session, 3, 0, "f");
+  put.kind = Command::Kind::kPut;
+  ASSERT_EQ(store.Apply(Index(4), put), CommandResult::kDone);
+  EXPECT_EQ(store.bytes(), 1u);
+  ASSERT_TRUE(store.Decode(encoded).ok());
+  EXPECT_EQ(store.bytes(), 5u);
+}
+
 TEST(ThesisSection63, SessionsEndByTheTimeOfTheGroup) {
   KeyValueStore store(kSessionTimeoutMs);
   const Index unused(1);

@@ -27,6 +27,7 @@ class SimulatedFile : public File {
     }
     const Status outcome = SimulatedDisk::Outcome(fault);
     if (!outcome.ok()) bytes = bytes.substr(0, bytes.size() / 2);
+    disk_->traffic_.written_bytes += bytes.size();
     inode_->unsynced.push_back({offset, std::string(bytes)});
     SimulatedDisk::Apply(inode_->unsynced.back(), content);
     return outcome;
@@ -37,6 +38,7 @@ class SimulatedFile : public File {
     RAFT_CHECK(offset == inode_->content.size(), "prepared at ", offset, " of ",
                inode_->content.size());
     if (disk_->crashed_ || disk_->UsedBytes() + size > disk_->capacity_) return;
+    disk_->traffic_.written_bytes += size;
     inode_->unsynced.push_back({offset, std::string(size, '\0')});
     SimulatedDisk::Apply(inode_->unsynced.back(), &inode_->content);
   }
@@ -44,11 +46,13 @@ class SimulatedFile : public File {
   Status Read(uint64_t offset, size_t size, std::string* bytes) const override {
     if (Status status = disk_->BeginRead(); !status.ok()) return status;
     const std::string& content = inode_->content;
-    *bytes = content.substr(std::min<size_t>(offset, content.size()), size);
+    *bytes = content.substr(static_cast<size_t>(std::min<uint64_t>(offset, content.size())), size);
+    disk_->traffic_.read_bytes += bytes->size();
     return Status::Ok();
   }
 
   Status Sync() override {
+    ++disk_->traffic_.syncs;
     const std::optional<Fault> fault = disk_->Begin();
     if (fault == Fault::kCrash || fault == Fault::kNoSpace) return SimulatedDisk::Outcome(fault);
     if (!fault.has_value()) {
@@ -112,6 +116,7 @@ Status SimulatedDisk::List(const std::string& directory, std::vector<std::string
 }
 
 Status SimulatedDisk::SyncDirectory(const std::string&) {
+  ++traffic_.syncs;
   const std::optional<Fault> fault = Begin();
   if (fault == Fault::kCrash || fault == Fault::kNoSpace) return Outcome(fault);
   if (!fault.has_value()) {

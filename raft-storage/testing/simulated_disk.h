@@ -45,6 +45,13 @@ struct Survival {
   bool later_only = false;
 };
 
+// What a disk has done, from which a simulation can tell how long that took.
+struct DiskTraffic {
+  uint64_t written_bytes = 0;
+  uint64_t read_bytes = 0;
+  uint64_t syncs = 0;
+};
+
 class SimulatedDisk : public Env {
  public:
   // Files and locks must be closed before the disk is destroyed.
@@ -70,6 +77,11 @@ class SimulatedDisk : public Env {
   // Writes that lengthen a file and take all files together beyond this many bytes fail with
   // kNoSpace.
   void SetCapacity(uint64_t bytes) { capacity_ = bytes; }
+  // The size of all files together.
+  uint64_t UsedBytes() const;
+  // Since the disk was made, or since ResetTraffic.
+  const DiskTraffic& traffic() const { return traffic_; }
+  void ResetTraffic() { traffic_ = {}; }
 
   // The same disk after the power was lost and came back. This one is unchanged.
   std::unique_ptr<SimulatedDisk> AfterPowerLoss(const Survival& survival) const;
@@ -111,7 +123,6 @@ class SimulatedDisk : public Env {
   static void Apply(const NameChange& change, Names* names);
   // Counts an operation that changes names wholly or not at all.
   Status Change(NameChange change);
-  uint64_t UsedBytes() const;
 
   Names names_;
   Names durable_names_;
@@ -122,6 +133,7 @@ class SimulatedDisk : public Env {
   uint64_t reads_ = 0;
   uint64_t failing_read_ = std::numeric_limits<uint64_t>::max();
   bool crashed_ = false;
+  DiskTraffic traffic_;
   uint64_t capacity_ = std::numeric_limits<uint64_t>::max();
 };
 
