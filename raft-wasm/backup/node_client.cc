@@ -63,7 +63,7 @@ Status NodeClient::Wait(int event) {
     const bool is_late = std::chrono::steady_clock::now() > deadline;
     PollSet polled;
     const size_t place = polled.Add(socket_.get(), event);
-    const Status status = polled.Wait(kSignalCheckMs);
+    Status status = polled.Wait(kSignalCheckMs);
     if (!status.ok() || polled.IsReadable(place) || polled.IsWritable(place)) return status;
     if (is_late) {
       return Failure(

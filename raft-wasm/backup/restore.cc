@@ -239,7 +239,7 @@ Status PrepareNode(raft::Env* env, raft::RandomSource* random, raft::Logger* log
   }
   if (BaseName(options->cluster) == options->cluster) return Status::Ok();
   std::vector<raft::Index> snapshots;
-  const Status listed = raft::ListSnapshots(env, options->data, &snapshots);
+  Status listed = raft::ListSnapshots(env, options->data, &snapshots);
   if (!listed.ok() && listed.code() != StatusCode::kNotFound) return listed;
   if (!snapshots.empty()) return Status::Ok();
   if (options->peers.empty()) return ForgetFailedJoin(env, *options);
