@@ -144,7 +144,10 @@ TEST(DatabaseSaver, WritesTheRepliesOfSessionsInParts) {
   node.Run({"SETRANGE", "a", "1000000", "x"});
   const uint64_t session = node.OpenSession();
   node.Once(session, 1, {{"GETDEL", "a"}});
+  const size_t used = UsedMemory();
   const auto replace = [&](int part, const raft::SnapshotWriter& /*writer*/) {
+    // The saver has no copy of the reply.
+    EXPECT_TRUE(part > 0 || UsedMemory() < used + 500'000);
     node.Once(session, 2 + static_cast<uint64_t>(part), {{"INCR", "b"}});
   };
   EXPECT_GT(CheckSaving(&node.database, replace), 10);
