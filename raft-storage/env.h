@@ -30,7 +30,7 @@ class File {
   // Returns ok only when everything written so far is durable. After kIoError nobody knows what is,
   // and a later success says nothing about the bytes that were written before.
   virtual Status Sync() = 0;
-  // May begin to make durable what was written so far, without waiting for it: the next Sync, of
+  // May begin to make durable what was written so far, and promises nothing: the next Sync, of
   // any file, has less to do.
   virtual void StartSync() {}
   // May write `size` zeros at `offset`, the end of the file, where that makes later syncs quicker:

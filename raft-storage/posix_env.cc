@@ -63,10 +63,17 @@ class PosixFile : public File {
     return Status::Ok();
   }
 
-  Status Sync() override { return fdatasync(fd_) == 0 ? Status::Ok() : Failure("sync", path_); }
+  Status Sync() override {
+    if (!early_sync_.ok()) return std::exchange(early_sync_, Status::Ok());
+    return fdatasync(fd_) == 0 ? Status::Ok() : Failure("sync", path_);
+  }
 
   void StartSync() override {
-#if defined(__linux__) && !defined(__wasm__)
+#if defined(__wasm__)
+    // A tab's disk is written in commits of all that has changed, and a large one holds up the next
+    // call for long. So it gets several small ones.
+    early_sync_ = Sync();
+#elif defined(__linux__)
     // Whatever goes wrong, Sync reports.
     static_cast<void>(sync_file_range(fd_, 0, 0, SYNC_FILE_RANGE_WRITE));
 #endif
@@ -93,6 +100,8 @@ class PosixFile : public File {
  private:
   const int fd_;
   const std::string path_;
+  // The outcome of a sync by StartSync, for the next Sync to report.
+  Status early_sync_;
 };
 
 class PosixEnvironment : public Env {

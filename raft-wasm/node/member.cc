@@ -184,11 +184,12 @@ void Member::WriteAsLeader(std::string_view data) {
 }
 
 void Member::Tick(uint64_t ticks) {
-  // More than an election timeout tells Raft nothing new. It has to know before it hears anything
-  // else, or a leader that was stopped could take itself for one. Requests have not waited for
-  // others either while this node did nothing: their answers may have arrived meanwhile.
+  // While this node did nothing, for a slow sync say, it could hear nobody: answers and heartbeats
+  // may have arrived meanwhile. So a pause counts only in part, and alone neither deposes a leader
+  // nor fails a request. No read depends on the time.
   const uint64_t counted = std::min(ticks, options_.election_ticks);
-  for (uint64_t i = 0; i < counted; ++i) replica_->Tick();
+  const uint64_t raft_ticks = std::min(ticks, (options_.election_ticks + 2) / 3);
+  for (uint64_t i = 0; i < raft_ticks; ++i) replica_->Tick();
   now_ticks_ += counted;
   forwarding_.Tick();
   transport_.Tick();

@@ -30,6 +30,8 @@ const shares = {
   growth: 1 / 64,
   /** Space that is kept for removals in a full store, whose commit can have 4 MiB of dirty data. */
   reserve: 5 / 64,
+  /** A larger file is cut back when little is written. */
+  kept: 1 / 4,
   /** Bytes that are filled with zeros ahead of small records. */
   zeros: 1 / 256,
 };
@@ -57,6 +59,8 @@ export class Log {
   #lastDrain = 0;
   /** A failed append may have left an intact record at the head, which the next one must replace. */
   #hasFailed = false;
+  /** The file has grown large since it was last cut back. */
+  #isLarge = false;
 
   private constructor(file: LogFile, maxSize: number, tail: Cursor, head: Cursor) {
     this.#file = file;
@@ -114,6 +118,18 @@ export class Log {
     );
   }
 
+  /** Whether a drain would give space back, even if there is nothing to drain. */
+  get canShrink(): boolean {
+    return this.#isLarge && !this.#hasFailed;
+  }
+
+  /** About how many bytes can be appended before the drain in flight has to end. */
+  get room(): number {
+    const [head, tail] = [this.#head.offset, this.#tail.offset];
+    const free = this.#isWrapped ? tail - head : Math.max(this.#maxSize - head, tail - HEADER_SIZE);
+    return free - this.#reserveBytes;
+  }
+
   get #reserveBytes(): number {
     return shares.reserve * this.#maxSize;
   }
@@ -159,6 +175,11 @@ export class Log {
     return true;
   }
 
+  /** Takes a log that holds no records back to the start of the file, as its next record could. */
+  rewind(): void {
+    this.#head = { ...this.#head, offset: HEADER_SIZE, lap: this.#tail.lap + 1 };
+  }
+
   /** Notes that everything before the head is on its way to the store, and returns the head. */
   beginDrain(): Cursor {
     this.#lastDrain = this.#undrained;
@@ -169,6 +190,12 @@ export class Log {
   /** Frees the records before a cursor, which the store's mark durably refers to. */
   endDrain(cursor: Cursor): void {
     this.#tail = cursor;
+    const isQuiet = this.#lastDrain + this.#undrained < shares.lap * this.#maxSize;
+    const size = this.#inSteps(this.#head.offset + this.#reserveBytes);
+    if (!this.canShrink || !isQuiet || this.#isWrapped || size > shares.kept * this.#maxSize)
+      return;
+    this.#isLarge = false;
+    if (size < this.#size) this.#resize(size);
   }
 
   /** A start that no record in the file follows, for {@link restart}. */
@@ -225,8 +252,13 @@ export class Log {
   /** Takes the space from the origin's quota. */
   #grow(size: number): boolean {
     if (size <= this.#size) return true;
+    this.#isLarge ||= size > shares.kept * this.#maxSize;
+    return size <= this.#maxSize && this.#resize(this.#inSteps(size));
+  }
+
+  #inSteps(size: number): number {
     const step = shares.growth * this.#maxSize;
-    return size <= this.#maxSize && this.#resize(Math.ceil(size / step) * step);
+    return Math.ceil(size / step) * step;
   }
 
   #resize(size: number): boolean {

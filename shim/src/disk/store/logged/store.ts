@@ -1,4 +1,4 @@
-import { type Cancel, sleep } from '../../../host/clock.ts';
+import { type Cancel, sleep, within } from '../../../host/clock.ts';
 import type { Host } from '../../../host/host.ts';
 import { DiskError } from '../../error.ts';
 import { copyOperations } from '../memory.ts';
@@ -32,6 +32,9 @@ import { recoverLog } from './recovery.ts';
 
 /** How long a commit stays in the log alone, unless the log fills up. */
 const DRAIN_DELAY_MS = 5000;
+
+/** A drain that takes less holds up nobody for long. */
+const SHORT_DRAIN_MS = 200;
 
 /** An owner takes a part of the origin's reserve after committing this many bytes, and then at intervals. */
 const FIRST_RESERVE_BYTES = 1 << 20;
@@ -89,6 +92,9 @@ export class LoggedStore implements NamedStore {
   #pending = new Changes();
   /** The drain in flight. It never rejects. */
   #drain: Promise<void> | undefined;
+  /** When it began, and when the last commit was appended, by the host's clock. */
+  #drainBeganMs = 0;
+  #appendedMs = 0;
   /** The last drain has failed. Commits then go to the store itself, so that they fail too. */
   #isStuck = false;
   #isClosed = false;
@@ -338,8 +344,7 @@ export class LoggedStore implements NamedStore {
   }
 
   #keepReserve(committed: readonly StoreOperation[]): void {
-    for (const each of committed)
-      this.#bytesUntilReserve -= each.kind === 'delete' ? 0 : each.value.length;
+    this.#bytesUntilReserve -= sizeOf(committed);
     // A log has a reserve of its own.
     if (this.#bytesUntilReserve > 0 || this.#isMarked) return;
     this.#bytesUntilReserve = RESERVE_INTERVAL_BYTES;
@@ -362,8 +367,11 @@ export class LoggedStore implements NamedStore {
       if (!isWritten && this.#log?.append(operations, { flush, useReserve }) !== true) return false;
       this.#pending.add(operations);
       this.#scheduleDrain();
+      if (this.#drain !== undefined) this.#appendedMs = this.#host.now();
       return true;
     };
+    const pause = this.#paceFor(operations);
+    if (pause !== undefined) await pause;
     if (await append(durability === 'strict', false)) return;
     if (this.#drain !== undefined) {
       await this.#drain;
@@ -372,6 +380,20 @@ export class LoggedStore implements NamedStore {
     // The log comes first, because a transaction that fails can use up the reserve in Firefox.
     if (isRemoval && (await append(true, true))) await this.#makeRoom();
     else await this.#drainAll(operations, true);
+  }
+
+  /**
+   * Slows a writer that would fill the log before a long drain ends, so that it waits a little many
+   * times rather than for seconds once. The room has to last as long again as the drain has taken.
+   */
+  #paceFor(operations: readonly StoreOperation[]): Promise<unknown> | undefined {
+    if (this.#drain === undefined || this.#log === undefined) return undefined;
+    const nowMs = this.#host.now();
+    const drainMs = nowMs - this.#drainBeganMs;
+    const share = sizeOf(operations) / Math.max(this.#log.room, 1);
+    const waitMs = this.#appendedMs + share * drainMs - nowMs;
+    if (drainMs < SHORT_DRAIN_MS || waitMs < 1) return undefined;
+    return within(this.#host, waitMs, this.#drain);
   }
 
   async #appendDeferred(operations: readonly StoreOperation[]): Promise<boolean> {
@@ -386,9 +408,15 @@ export class LoggedStore implements NamedStore {
     return false;
   }
 
+  /** The log, if a drain can start and has something to do. */
+  get #drainableLog(): Log | undefined {
+    if (this.#drain !== undefined || this.#isStuck) return undefined;
+    return !this.#pending.isEmpty || this.#log?.canShrink === true ? this.#log : undefined;
+  }
+
   #scheduleDrain(): void {
-    const log = this.#log;
-    if (!log || this.#drain !== undefined || this.#isStuck || this.#pending.isEmpty) return;
+    const log = this.#drainableLog;
+    if (log === undefined) return;
     const delayMs = this.#options.delayMs ?? DRAIN_DELAY_MS;
     if (log.needsDrain) this.#startDrain();
     else this.#cancelDrain ??= this.#host.after(delayMs, () => this.#startDrain());
@@ -398,8 +426,10 @@ export class LoggedStore implements NamedStore {
   #startDrain(): void {
     this.#cancelDrain?.();
     this.#cancelDrain = undefined;
-    const log = this.#log;
-    if (!log || this.#drain !== undefined || this.#isStuck || this.#pending.isEmpty) return;
+    const log = this.#drainableLog;
+    if (log === undefined) return;
+    // Then the drain is only for the file's space, which is free behind the head.
+    if (this.#pending.isEmpty) log.rewind();
     const head = log.beginDrain();
     this.#transfer([putMark(head)], () => log.endDrain(head)).catch((error: unknown) => {
       if (isFull(error)) return;
@@ -439,6 +469,7 @@ export class LoggedStore implements NamedStore {
   /** Commits what is pending to the store, followed by `operations`. No other drain is in flight. */
   #transfer(operations: readonly StoreOperation[], onstored: () => void): Promise<void> {
     const pending = this.#pending;
+    this.#drainBeganMs = this.#host.now();
     this.#draining = new Changes([...pending.operations(), ...operations]);
     this.#pending = new Changes();
     const done = this.#store
@@ -514,6 +545,14 @@ export class LoggedStore implements NamedStore {
     if (this.#free !== undefined) freeFile(this.#free.file);
     this.#free = undefined;
   }
+}
+
+/** The bytes that operations write. */
+function sizeOf(operations: readonly StoreOperation[]): number {
+  return operations.reduce(
+    (sum, each) => sum + (each.kind === 'delete' ? 0 : each.value.length),
+    0,
+  );
 }
 
 function isFull(error: unknown): boolean {
