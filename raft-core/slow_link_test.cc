@@ -47,6 +47,17 @@ TEST(SendWindow, RecoversWhenOnlyTheLatencyHasGrown) {
   EXPECT_GE(window.limit(), 6'000'000u);
 }
 
+// A busy node answers late, however little it was sent.
+TEST(SendWindow, DoesNotStayAtOneLargeEntryWhenAllAnswersAreLate) {
+  constexpr uint64_t kEntryBytes = 100'000;
+  SendWindow window(10);
+  window.Acknowledged(10, 0);
+  for (int round = 0; round < 20; ++round) {
+    window.Acknowledged((window.limit() / kEntryBytes + 1) * kEntryBytes, 5);
+  }
+  EXPECT_GT(window.limit(), 10 * kEntryBytes);
+}
+
 TEST(SendWindow, RestartsAfterAnIdlePeriod) {
   SendWindow window(10);
   Saturate(&window, 1'000'000, 0);

@@ -33,7 +33,7 @@ target_link_libraries(simulated-disk PUBLIC raft-core)
 
 if(TARGET GTest::gtest)
   add_executable(raft-storage-test
-    crc32c_test.cc durable_storage_test.cc env_test.cc log_terms_test.cc log_test.cc
+    catch_up_test.cc crc32c_test.cc durable_storage_test.cc env_test.cc log_terms_test.cc log_test.cc
     raftlog_test.cc recovery_test.cc replica_faults_test.cc replica_test.cc segment_test.cc
     snapshot_file_test.cc snapshot_stream_test.cc state_file_test.cc storage_faults_test.cc)
   target_compile_options(raft-storage-test PRIVATE -fno-exceptions -fno-rtti)

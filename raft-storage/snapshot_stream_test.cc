@@ -56,6 +56,17 @@ TEST_F(SnapshotStream, DoesNotMixThePiecesOfTwoLeaders) {
   EXPECT_EQ(Durable(), "xy");
 }
 
+TEST_F(SnapshotStream, PutsPiecesInOrderThatOvertakeOrOverlap) {
+  ASSERT_TRUE(Take(1, 0, "a").ok());
+  ASSERT_TRUE(Take(1, 4, "ef").ok());
+  ASSERT_TRUE(Take(1, 6, "").ok());
+  ASSERT_TRUE(Take(1, 1, "b").ok());
+  ASSERT_TRUE(Take(1, 1, "bcde").ok());
+  ASSERT_FALSE(complete_);
+  ASSERT_TRUE(Take(1, 6, "").ok());
+  EXPECT_EQ(Durable(), "abcdef");
+}
+
 TEST_F(SnapshotStream, IsCompleteOnlyIfEveryWriteSucceeded) {
   const std::string large(70'000, 'x');
   for (uint64_t operation = 0; !complete_; ++operation) {
