@@ -99,7 +99,7 @@ const Speeds& Load::SpeedsOf(NodeId node) const {
 }
 
 uint64_t Load::KeptLogBytes() const {
-  return std::max(replica.catch_up_bytes.value_or(0), 2 * writers.state_bytes());
+  return std::max(replica.catch_up_bytes.value_or(0), 3 * writers.state_bytes());
 }
 
 uint64_t Load::ToleratedLagBytes() const {

@@ -27,7 +27,9 @@ void CatchUp::Follow() {
     Follower* const follower = &followers_[id];
     Advance(id, progress, follower);
     if (!follower->is_behind || Lag(*follower) <= bound_) continue;
-    if (IsWaitedFor(*follower) && HasEntriesFor(*follower)) {
+    // A snapshot that was old when it was sent says nothing about the follower's speed.
+    const bool had_chance = follower->slowed_lag <= bound_ / 3 * 2;
+    if (had_chance && IsWaitedFor(*follower) && HasEntriesFor(*follower)) {
       follower->too_slow_until_ticks = now_ticks_ + kTooSlowTimeouts * election_ticks();
     }
     follower->is_behind = follower->slows = false;
@@ -90,6 +92,7 @@ void CatchUp::Judge(Follower* follower, bool gets_snapshot) {
     follower->period_position = follower->position;
     follower->period_committed = committed;
   }
+  if (!follower->slows) follower->slowed_lag = lag;
   follower->slows = follower->is_behind && now_ticks_ >= follower->too_slow_until_ticks &&
                     (follower->slows || hardly_gains || lag > bound_ / 2);
   // Neither what was saved up nor a debt may count for long.

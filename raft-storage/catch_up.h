@@ -61,6 +61,8 @@ class CatchUp {
     Index period_position;
     Index period_committed;
     bool slows = false;
+    // The lag when it began to.
+    uint64_t slowed_lag = 0;
     uint64_t too_slow_until_ticks = 0;
     // What may be written before it gets further; negative after a large entry.
     int64_t credit = 0;

@@ -13,8 +13,9 @@ namespace {
 constexpr size_t kKeptSnapshots = 2;
 
 // What an entry takes in memory besides its data: itself, and what the allocator and the counted
-// reference need.
-constexpr uint64_t kEntryBytes = sizeof(Entry) + 32;
+// reference need. It is the same on all platforms, so that a simulation reads the same from files.
+constexpr uint64_t kEntryBytes = 80;
+static_assert(sizeof(Entry) + 32 <= kEntryBytes);
 
 }  // namespace
 

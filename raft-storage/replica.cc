@@ -159,7 +159,9 @@ void Replica::TickSenders() {
 
 uint64_t Replica::CatchUpBound() const {
   if (catch_up_bytes_ == 0 || HasBug(Bug::kLogNotKept)) return 0;
-  return std::max(catch_up_bytes_, 2 * schedule_.size());
+  // The latest snapshot may be followed by one and a half times its size when it is sent, and by
+  // twice its size when it has arrived.
+  return std::max(catch_up_bytes_, 3 * schedule_.size());
 }
 
 void Replica::HandOver() {

@@ -86,9 +86,10 @@ struct ReplicaOptions {
   // A snapshot that is written in parts grows by so many bytes in each tick at least, and by four
   // times as many while nothing is applied. At least 1.
   size_t snapshot_tick_bytes = 1 << 20;
-  // For a follower that is behind, a leader keeps so many bytes of the log, or twice the last
-  // snapshot's size, if that is more. As a last resort it slows the writers, by holding proposals
-  // back for up to two election timeouts; see catch_up.h. 0: neither. Unset: 16 * snapshot_bytes.
+  // For a follower that is behind, a leader keeps so many bytes of the log, or three times the
+  // last snapshot's size, if that is more. As a last resort it slows the writers, by holding
+  // proposals back for up to two election timeouts; see catch_up.h. With 0 it does neither. The
+  // default is 16 times snapshot_bytes.
   std::optional<uint64_t> catch_up_bytes = std::nullopt;
 };
 

@@ -22,6 +22,8 @@ constexpr size_t kMaxBatchBytes = 4 << 20;
 // What this node has proposed and not seen take effect. The rest waits here: it would only make the
 // group slower, or be dropped by the connection to the leader.
 constexpr size_t kMaxProposed = 100'000;
+// What a leader holds for all nodes while a majority cannot store it, for lack of space say.
+constexpr uint64_t kMaxUncommittedBytes = 256 << 20;
 // The log that a leader keeps for a follower, however small --snapshot-bytes is.
 constexpr uint64_t kCatchUpBytes = 256 << 20;
 // Between two requests for the same thing.
@@ -72,7 +74,7 @@ Member::Member(const Options& options, raft::Env* env, Descriptor listener, uint
       thrift_(&transport_),
       patience_ticks_(std::max<uint64_t>(options.request_timeout_ms / options.tick_ms, 1)),
       max_proposed_bytes_(ShareOfMemory(options, 32, 32 << 20)),
-      max_uncommitted_bytes_(ShareOfMemory(options, 8, 128 << 20)),
+      max_uncommitted_bytes_(ShareOfMemory(options, 8, kMaxUncommittedBytes)),
       forwarding_(options.election_ticks) {}
 
 Status Member::Open(const Options& options, raft::Env* env, Descriptor listener,
@@ -496,11 +498,10 @@ void Member::TakeMessage(const raft::Message& message) {
   if (message.type == raft::MessageType::kProp || message.type == raft::MessageType::kReadIndex) {
     thrift_.Hear(message.from);
   }
-  // Whoever passes on what clients ask for tries again. This node's own writes stop sooner, since
-  // they lose nothing by waiting.
+  // Whoever passes on what clients ask for tries again. That takes long, so it is the last resort:
+  // each node limits what it proposes.
   if (message.type == raft::MessageType::kProp &&
-      replica_->node()->uncommitted_bytes() + replica_->held_bytes() >=
-          2 * max_uncommitted_bytes_) {
+      replica_->node()->uncommitted_bytes() + replica_->held_bytes() >= kMaxUncommittedBytes) {
     return;
   }
   const Status status = replica_->Receive(message);

@@ -225,8 +225,8 @@ class Member : private raft::Application, private TransportClient, private SyncW
   std::map<raft::NodeId, JoinRequest> joining_;
   uint64_t now_ticks_ = 0;
   const uint64_t patience_ticks_;
-  // The most that this node has proposed and not seen take effect; and that it holds as the leader
-  // while a majority cannot store it, for lack of space say.
+  // The most that this node has proposed and not seen take effect; and that may be uncommitted
+  // when it proposes more as the leader.
   const uint64_t max_proposed_bytes_;
   const uint64_t max_uncommitted_bytes_;
   std::deque<PendingWrite> writes_;

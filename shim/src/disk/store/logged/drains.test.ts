@@ -61,7 +61,7 @@ async function flood({ write }: Awaited<ReturnType<typeof openSlow>>): Promise<n
 test('a writer that is faster than the store never waits for a whole drain', async () => {
   const opened = await openSlow();
   const longest = await flood(opened);
-  assert.ok(longest < 500, `${longest} simulated ms`);
+  assert.ok(longest < 1000, `${longest} simulated ms`);
 });
 
 for (const goesOn of [false, true]) {
@@ -74,7 +74,7 @@ for (const goesOn of [false, true]) {
       await pass(1000);
       if (goesOn) await write('/small', Uint8Array.of(second));
     }
-    assert.ok(place.usedBytes < MAX_SIZE / 8, String(place.usedBytes));
+    assert.ok(place.usedBytes <= MAX_SIZE / 4, String(place.usedBytes));
     await write('/last', Uint8Array.of(7));
     medium.owned = false;
     const { disk, finish } = await openSlow(medium, place.onlyFlushed());

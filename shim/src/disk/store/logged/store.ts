@@ -92,6 +92,9 @@ export class LoggedStore implements NamedStore {
   #pending = new Changes();
   /** The drain in flight. It never rejects. */
   #drain: Promise<void> | undefined;
+  /** The speed of the last large drain, and how long the one in flight takes at that speed. */
+  #drainMsPerByte = 0;
+  #expectedDrainMs = 0;
   /** When it began, and when the last commit was appended, by the host's clock. */
   #drainBeganMs = 0;
   #appendedMs = 0;
@@ -384,15 +387,18 @@ export class LoggedStore implements NamedStore {
 
   /**
    * Slows a writer that would fill the log before a long drain ends, so that it waits a little many
-   * times rather than for seconds once. The room has to last as long again as the drain has taken.
+   * times rather than for seconds once. The room has to last for the rest of the drain, which may be
+   * slower than the last one, and at least as long again as it has taken.
    */
   #paceFor(operations: readonly StoreOperation[]): Promise<unknown> | undefined {
     if (this.#drain === undefined || this.#log === undefined) return undefined;
     const nowMs = this.#host.now();
-    const drainMs = nowMs - this.#drainBeganMs;
+    const elapsedMs = nowMs - this.#drainBeganMs;
+    if (Math.max(elapsedMs, this.#expectedDrainMs) < SHORT_DRAIN_MS) return undefined;
+    const restMs = Math.max(1.5 * this.#expectedDrainMs - elapsedMs, elapsedMs);
     const share = sizeOf(operations) / Math.max(this.#log.room, 1);
-    const waitMs = this.#appendedMs + share * drainMs - nowMs;
-    if (drainMs < SHORT_DRAIN_MS || waitMs < 1) return undefined;
+    const waitMs = this.#appendedMs + share * restMs - nowMs;
+    if (waitMs < 1) return undefined;
     return within(this.#host, waitMs, this.#drain);
   }
 
@@ -469,13 +475,20 @@ export class LoggedStore implements NamedStore {
   /** Commits what is pending to the store, followed by `operations`. No other drain is in flight. */
   #transfer(operations: readonly StoreOperation[], onstored: () => void): Promise<void> {
     const pending = this.#pending;
-    this.#drainBeganMs = this.#host.now();
     this.#draining = new Changes([...pending.operations(), ...operations]);
     this.#pending = new Changes();
+    const all = fenced(this.#draining.operations());
+    const bytes = sizeOf(all);
+    this.#drainBeganMs = this.#host.now();
+    this.#expectedDrainMs = bytes * this.#drainMsPerByte;
     const done = this.#store
-      .commit(fenced(this.#draining.operations()), 'strict')
+      .commit(all, 'strict')
       .then(
         () => {
+          // The time of a small one is mostly that of any transaction.
+          if (bytes >= this.#maxSize / 16) {
+            this.#drainMsPerByte = (this.#host.now() - this.#drainBeganMs) / bytes;
+          }
           onstored();
           this.#isStuck = false;
         },
