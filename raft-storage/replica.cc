@@ -15,14 +15,6 @@ namespace {
 // as much as writing what does.
 constexpr int kSnapshotPauseTicks = 100;
 
-// A snapshot that is written in parts grows by so many bytes for each byte of the log, so that it
-// is done before the next one is due; and at least by so much in each tick, since others may wait
-// for it: with entries by snapshot_tick_bytes, without by this many times as much. It begins with
-// what is a fraction of that.
-constexpr int64_t kPartsToLog = 2;
-constexpr int64_t kIdleFactor = 4;
-constexpr int64_t kFirstFraction = 4;
-
 // How long nothing was written when the log gets a mark. While entries keep coming it needs none,
 // as the next ones say as much.
 constexpr int kQuietTicks = 3;
@@ -64,10 +56,9 @@ Replica::Replica(const ReplicaOptions& options, Application* application, Random
           options.catch_up_bytes.value_or(16 * std::min(options.snapshot_bytes, kMostBytes)),
           kMostBytes)),
       snapshot_piece_bytes_(std::min<size_t>(options.snapshot_piece_bytes, 1 << 30)),
-      tick_part_bytes_(
-          static_cast<int64_t>(std::min<uint64_t>(options.snapshot_tick_bytes, kMostBytes))),
       application_(application),
-      schedule_(options.identity.node, options.snapshot_bytes, random) {}
+      schedule_(options.identity.node, options.snapshot_bytes, random),
+      pace_(static_cast<int64_t>(std::min<uint64_t>(options.snapshot_tick_bytes, kMostBytes))) {}
 
 Status Replica::Open(Env* env, const std::string& directory, const ReplicaOptions& options,
                      Application* application, RandomSource* random, Logger* logger,
@@ -120,8 +111,7 @@ void Replica::Tick() {
   if (snapshot_pause_ticks_ > 0) --snapshot_pause_ticks_;
   if (quiet_ticks_ < kQuietTicks) ++quiet_ticks_;
   node_->Tick();
-  const bool idle = std::exchange(applied_before_, applied_.index) == applied_.index;
-  part_bytes_ = std::max(part_bytes_, idle ? kIdleFactor * tick_part_bytes_ : tick_part_bytes_);
+  pace_.Tick();
   retry_due_ = true;
   if (disk_full_) HandOver();
   TickSenders();
@@ -449,7 +439,7 @@ void Replica::Apply() {
       }
       applied_ = {entry.term, entry.index};
       schedule_.Applied(entry.EncodedSize());
-      part_bytes_ += kPartsToLog * static_cast<int64_t>(entry.EncodedSize());
+      pace_.Applied(entry.EncodedSize());
     }
     schedule_.Measured(application_->StateBytes());
     Deliver(applies_.front().responses);
@@ -514,7 +504,7 @@ Status Replica::BeginSnapshot() {
   receiver_->GiveUp(node_->term(), applied_.index);
   snapshot_due_ = false;
   schedule_.Begun();
-  part_bytes_ = std::max<int64_t>(tick_part_bytes_ / kFirstFraction, 1);
+  pace_.Begin();
   Status status = storage_->StartSnapshot({applied_, membership_}, &writer_);
   if (status.ok()) saver_ = application_->BeginSave(writer_.get());
   if (saver_ != nullptr) return ContinueSnapshot();
@@ -528,9 +518,8 @@ Status Replica::ContinueSnapshot() {
   do {
     const uint64_t size = writer_->size();
     status = saver_->Save(&complete);
-    part_bytes_ -= static_cast<int64_t>(writer_->size() - size);
-    // One part is enough, unless the log grows by more than that in each call of Work.
-  } while (status.ok() && !complete && part_bytes_ > kIdleFactor * tick_part_bytes_);
+    pace_.Wrote(writer_->size() - size);
+  } while (status.ok() && !complete && pace_.IsOverdue());
   return status.ok() && !complete ? status : EndSnapshot(std::move(status));
 }
 

@@ -32,6 +32,7 @@
 #include "raft-storage/catch_up.h"
 #include "raft-storage/durable_storage.h"
 #include "raft-storage/held_proposals.h"
+#include "raft-storage/snapshot_pace.h"
 #include "raft-storage/snapshot_schedule.h"
 #include "raft-storage/snapshot_stream.h"
 #include "raft-storage/state_saver.h"
@@ -83,8 +84,8 @@ struct ReplicaOptions {
   // Snapshots are sent in pieces of so many bytes, at least 1: up to 16 at a time, as far as the
   // link is fast enough. Other messages may have to wait behind one.
   size_t snapshot_piece_bytes = 256 << 10;
-  // A snapshot that is written in parts grows by so many bytes in each tick at least, and by four
-  // times as many while nothing is applied. At least 1.
+  // A snapshot that is written in parts grows by so many bytes per tick at least, and by four times
+  // as many while nothing is applied; by less only if writers would suffer. At least 1.
   size_t snapshot_tick_bytes = 1 << 20;
   // For a follower that is behind, a leader keeps so many bytes of the log, or three times the
   // last snapshot's size, if that is more. As a last resort it slows the writers, by holding
@@ -127,7 +128,7 @@ class Replica {
   // it again or reports it: see DurableStorage.
   Status Work();
   // Whether the next call of Work has something to do that waits for nothing: a part of a snapshot.
-  bool HasWork() const { return saver_ != nullptr && part_bytes_ > 0; }
+  bool HasWork() const { return saver_ != nullptr && pace_.MayWrite(); }
 
   // Whether entries wait for space on the disk.
   bool disk_full() const { return disk_full_; }
@@ -189,7 +190,6 @@ class Replica {
 
   const uint64_t catch_up_bytes_;
   const size_t snapshot_piece_bytes_;
-  const int64_t tick_part_bytes_;
   Application* const application_;
   std::unique_ptr<DurableStorage> storage_;
   std::unique_ptr<Node> node_;
@@ -225,10 +225,7 @@ class Replica {
   // The snapshot that is being made in parts, if there is one.
   std::unique_ptr<SnapshotWriter> writer_;
   std::unique_ptr<StateSaver> saver_;
-  // So much of it may be written now. The log has to become durable meanwhile.
-  int64_t part_bytes_ = 0;
-  // The last entry in the state at the last tick.
-  Index applied_before_;
+  SnapshotPace pace_;
 };
 
 }  // namespace raft
