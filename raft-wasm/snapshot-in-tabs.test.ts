@@ -48,7 +48,7 @@ function describe(spans: readonly Span[], samples: readonly Sample[]): string {
 }
 
 test(`the leader stays and writes go on during a snapshot of 135 MB (seed ${seed})`, async (context) => {
-  const tabs = await FaultyTabs.start(browserSetting(), 'opfs', []);
+  const tabs = await FaultyTabs.start(browserSetting(), 'opfs', { args: [], connectMs: 10_000 });
   let load: Load | undefined;
   try {
     await fill(await findLeader(tabs.nodes), workload.keys);

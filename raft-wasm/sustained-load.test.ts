@@ -24,7 +24,8 @@ const seed = seriesSeed();
 
 const MIB = 1 << 20;
 const large = largeValues(50, 500);
-const small = smallValues(9, 12);
+/** These clients wait behind the others. */
+const small = { ...smallValues(9, 12), patienceMs: large.patienceMs };
 const stateBytes = large.keys.length * largeBytes;
 const maxMemory = 128 * MIB;
 const args = ['--max-memory', `${maxMemory}`];
@@ -164,6 +165,6 @@ test(name, async (context) => {
   if (browser === undefined) {
     await run(context, await FaultyProcesses.start(3, { args, isRoomy: true }));
   } else {
-    await run(context, await FaultyTabs.start(browser, 'opfs', args));
+    await run(context, await FaultyTabs.start(browser, 'opfs', { args, connectMs: 10_000 }));
   }
 });

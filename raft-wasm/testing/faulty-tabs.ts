@@ -19,7 +19,17 @@ import { Disconnected, type RedisClient } from './redis-client.ts';
 const ids = [1, 2, 3];
 const network = 'raft';
 const peers = ids.map((id) => `${id}=node${id}:7000`).join();
-const quick = ['--tick-ms', '50', '--request-timeout-ms', '1000', '--snapshot-bytes', '20000'];
+
+/** The nodes' options, and how long a client tries to connect. A tab that is frozen answers nobody. */
+interface Pace {
+  readonly args: readonly string[];
+  readonly connectMs: number;
+}
+
+const quick: Pace = {
+  args: ['--tick-ms', '50', '--request-timeout-ms', '1000', '--snapshot-bytes', '20000'],
+  connectMs: 500,
+};
 
 /** Where the nodes' disks put what has to last. */
 type Storage = 'indexeddb' | 'opfs';
@@ -48,8 +58,8 @@ class TabNode extends RaftdNode {
   }
 
   connect(): Promise<RedisClient> {
-    const { net } = this.#tabs;
-    return net === undefined ? Promise.reject(new Disconnected()) : net.connect(this.name, 6379);
+    const { net, pace } = this.#tabs;
+    return net?.connect(this.name, 6379, pace.connectMs) ?? Promise.reject(new Disconnected());
   }
 
   /** The size of the files on its disk; undefined while there is no browser. */
@@ -60,7 +70,7 @@ class TabNode extends RaftdNode {
   async start(browser: KillableBrowser): Promise<void> {
     const program = await browser.run({
       program: '/build/wasm/raft-wasm/raftd.wasm',
-      args: ['--id', String(this.id), '--peers', peers, '--data', '/raft', ...this.#tabs.args],
+      args: ['--id', String(this.id), '--peers', peers, '--data', '/raft', ...this.#tabs.pace.args],
       disk: this.name,
       storage: this.#tabs.storage,
       name: this.name,
@@ -97,14 +107,14 @@ export class FaultyTabs implements FaultyCluster<TabNode> {
   /** By which clients reach the nodes, while there is a browser. */
   net: PageNetwork | undefined;
   readonly storage: Storage;
-  readonly args: readonly string[];
+  readonly pace: Pace;
   readonly #browser: KillableBrowser;
   readonly #frozen = new Set<TabNode>();
 
-  private constructor(browser: KillableBrowser, storage: Storage, args: readonly string[]) {
+  private constructor(browser: KillableBrowser, storage: Storage, pace: Pace) {
     this.#browser = browser;
     this.storage = storage;
-    this.args = args;
+    this.pace = pace;
     const silence = async (node: TabNode): Promise<void> => await this.net?.silence(node.name);
     this.faults = [
       // A frozen tab cannot end its worker.
@@ -118,14 +128,14 @@ export class FaultyTabs implements FaultyCluster<TabNode> {
     ];
   }
 
-  /** @param args - replace those for frequent snapshots and short timeouts */
+  /** @param pace - by default, frequent snapshots and short timeouts */
   static async start(
     name: BrowserName,
     storage: Storage = 'indexeddb',
-    args: readonly string[] = quick,
+    pace = quick,
   ): Promise<FaultyTabs> {
     const browser = await KillableBrowser.start(name);
-    const tabs = new FaultyTabs(browser, storage, args);
+    const tabs = new FaultyTabs(browser, storage, pace);
     if (storage === 'opfs') {
       const page = await browser.open();
       for (const node of tabs.nodes) await settleLog(page, `${network}/${node.name}`);
