@@ -295,7 +295,10 @@ bool Database::ExecuteCommand(Call* call, const Replies& replies) {
   call->reply = nullptr;
   if (!writer.is_cut()) return true;
   replies.text->resize(size_before);
-  if (size_before < kEnoughReplyBytes) replies.text->shrink_to_fit();
+  // Without exceptions, shrink_to_fit does nothing in libstdc++.
+  if (size_before < kEnoughReplyBytes && replies.text->capacity() > 2 * size_before) {
+    std::string(*replies.text).swap(*replies.text);
+  }
   if (replies.excess == Replies::Excess::kDefer) return false;
   const bool says_executed = writes && replies.excess != Replies::Excess::kReplaceStrings;
   AppendError(std::string(says_executed ? "ERR the command was executed, but its" : "ERR the") +

@@ -378,6 +378,8 @@ TEST(ReplyLimit, CutsAnyLongReplyButNotThatOfAWrite) {
     EXPECT_TRUE(
         node.database.Read(0, node.Encode({read})).reply.starts_with("-ERR the reply is left out"));
   }
+  // What was built of a reply is freed.
+  EXPECT_LT(node.Run({"LRANGE", "x", "0", "-1"}).capacity(), 500u);
   EXPECT_GT(node.Run({"GETEX", "a"}).size(), 5000u);
   EXPECT_TRUE(node.Exec({{"GETDEL", "a"}, {"EXISTS", "a"}}).ends_with("x\r\n:0\r\n"));
 }

@@ -80,7 +80,7 @@ std::string StateSource::String() {
     taken_ += here;
     left -= here;
   }
-  if (size > kMaxStringSize) text.shrink_to_fit();
+  if (size > kMaxStringSize) std::string(text).swap(text);
   return text;
 }
 
