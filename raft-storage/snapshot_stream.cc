@@ -29,6 +29,7 @@ bool SnapshotSender::IsDue() const {
 
 Status SnapshotSender::Next(Message* piece) {
   const bool asks = std::exchange(asks_, false);
+  has_asked_ |= asks;
   const uint64_t offset = asks || sent_.empty() ? arrived_ : sent_.back().end;
   uint64_t size = asks ? std::max<size_t>(piece_bytes_ / kAskingFraction, 1) : piece_bytes_;
   if (adapts_pieces_) size = std::min(size, asks ? SendWindow::kMinBytes : window_.message_limit());
@@ -80,11 +81,13 @@ void SnapshotSender::Take(const Message& answer) {
   arrived_ = answer.offset;
   idle_ticks_ = 0;
   asks_ = false;
+  const bool has_asked = std::exchange(has_asked_, false);
   const auto last = std::find_if(sent_.begin(), sent_.end(),
                                  [this](const Sent& sent) { return sent.end == arrived_; });
   if (last == sent_.end()) {
-    // It answers a question, so what was under way is lost.
-    sent_.clear();
+    // If it answers a question, what was under way is lost. If not, a piece from before a loss has
+    // ended there, and to send a window again for each of those would flood the link.
+    std::erase_if(sent_, [&](const Sent& sent) { return has_asked || sent.end < arrived_; });
     return;
   }
   window_.Acknowledged(last->flight_bytes, now_ticks_ - last->ticks);

@@ -92,6 +92,8 @@ class SnapshotSender {
   std::deque<Sent> sent_;
   // Whether to ask how much has arrived.
   bool asks_ = true;
+  // Whether that was asked, and nothing has arrived since.
+  bool has_asked_ = false;
   bool failed_ = false;
   uint64_t now_ticks_ = 0;
   int idle_ticks_ = 0;
