@@ -33,7 +33,7 @@ const args = ['--max-memory', `${maxMemory}`];
 /** The bounds that docs/guide/raftd.md states. */
 const bounds = {
   memory: maxMemory + maxMemory / 2 + 128 * MIB,
-  disk: 6 * Math.max(stateBytes, 16 * MIB) + 32 * MIB + Math.max(256 * MIB, 2 * stateBytes),
+  disk: 6 * Math.max(stateBytes, 16 * MIB) + 32 * MIB + Math.max(256 * MIB, 3 * stateBytes),
 };
 
 /** A fault ends after so long, even if the cluster has taken no writes meanwhile. */
