@@ -120,11 +120,17 @@ uint64_t Load::FileBytes() const {
          2 * (replica.log.segment_size + writers.flight_bytes());
 }
 
-uint64_t Load::QueueBytes() const {
+uint64_t Load::StreamBytes() const {
+  // For a piece's header, and for the heartbeats between pieces.
+  constexpr uint64_t kPieceOverhead = 200;
   // After a message was lost, a window is sent again behind the one in flight.
+  return 2 * kMaxPiecesInFlight * (replica.snapshot_piece_bytes + kPieceOverhead);
+}
+
+uint64_t Load::QueueBytes() const {
   // Forwarded writes share the link with what this node sent as the leader.
   return 2 * (replica.config.max_inflight_bytes + replica.config.max_message_bytes) +
-         kMaxPiecesInFlight * replica.snapshot_piece_bytes + 2 * writers.flight_bytes();
+         StreamBytes() + 2 * writers.flight_bytes();
 }
 
 uint64_t Load::UnwrittenBytes() const {

@@ -53,7 +53,8 @@ struct Load {
   uint64_t CatchUpUs() const;
   // The most that a node's files take.
   uint64_t FileBytes() const;
-  // The most that a node has queued for one link.
+  // The most that is queued for a link: while it carries a snapshot, and at any time.
+  uint64_t StreamBytes() const;
   uint64_t QueueBytes() const;
   // The most entries that a node has only in memory.
   uint64_t UnwrittenBytes() const;

@@ -117,10 +117,18 @@ void LoadChecks::CheckMemory(SimulatedNode* node) {
   }
 }
 
-void LoadChecks::CheckQueue(NodeId from, NodeId to, uint64_t bytes) {
-  if (bytes <= load_.QueueBytes()) return;
-  invariants_->Violate("node ", from, " has queued ", bytes, " bytes for node ", to, ", more than ",
-                       load_.QueueBytes());
+void LoadChecks::CheckQueue(const Message& message, const Network& network, uint64_t now_us) {
+  // The first piece was answered, so all that was sent before it has left the link.
+  const bool streams =
+      message.type == MessageType::kSnap && message.offset > 0 && !message.snapshot->data.empty();
+  // After each loss or stale refusal a leader sends a window of entries again. With TCP there are
+  // none, unless the connection ends, and its queue with it.
+  if (!streams && !network.IsReliable(now_us)) return;
+  const uint64_t bytes = network.QueuedBytes(message.from, message.to, now_us);
+  const uint64_t bound = streams ? load_.StreamBytes() : load_.QueueBytes();
+  if (bytes <= bound) return;
+  invariants_->Violate("node ", message.from, " has queued ", bytes, " bytes for node ", message.to,
+                       ", more than ", bound);
 }
 
 // ---- progress ----

@@ -17,6 +17,7 @@
 #include "raft-sim/clients.h"
 #include "raft-sim/invariants.h"
 #include "raft-sim/load.h"
+#include "raft-sim/network.h"
 #include "raft-sim/simulated_node.h"
 #include "raft-sim/trace.h"
 
@@ -32,8 +33,8 @@ class LoadChecks {
   void CheckNode(SimulatedNode* node);
   // A node with a full disk gives up its snapshot, and lets the log grow for a while.
   void DiskIsFull(NodeId node) { records_[node].lacking_snapshots = 2; }
-  // So many bytes wait for a link.
-  void CheckQueue(NodeId from, NodeId to, uint64_t bytes);
+  // To be called after a message was sent.
+  void CheckQueue(const Message& message, const Network& network, uint64_t now_us);
   // Whether the node has applied an update of itself, which tells others its address.
   bool IsAnnounced(const SimulatedNode& node) const;
 

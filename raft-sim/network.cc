@@ -24,8 +24,8 @@ std::vector<uint64_t> Network::Send(NodeId from, NodeId to, uint64_t bytes, uint
   };
   const auto [first_us, first_delay_us] = draw();
   const auto [second_us, second_delay_us] = draw();
+  if (lost || repeated || first_delay_us > 0) reliable_from_us_ = now_us + 1000 * kMs;
   if (lost || IsCut(from, to, now_us)) return {};
-  if (repeated || first_delay_us > 0) in_order_from_us_ = now_us + 1000 * kMs;
   const uint64_t queued_us = Enqueue(from, to, bytes, first_us, now_us);
   if (!repeated) return {queued_us + first_delay_us};
   return {queued_us + first_delay_us, queued_us - first_us + second_us + second_delay_us};

@@ -38,8 +38,8 @@ class Network {
   std::vector<uint64_t> Send(NodeId from, NodeId to, uint64_t bytes, uint64_t now_us);
   // The bytes that were sent and are not on the wire yet.
   uint64_t QueuedBytes(NodeId from, NodeId to, uint64_t now_us) const;
-  // Whether no message was delayed or repeated for a second.
-  bool KeepsOrder(uint64_t now_us) const { return now_us >= in_order_from_us_; }
+  // Whether Lose, Repeat and Delay have affected no message for a second.
+  bool IsReliable(uint64_t now_us) const { return now_us >= reliable_from_us_; }
 
  private:
   struct Link {
@@ -64,7 +64,7 @@ class Network {
   Weather lose_;
   Weather repeat_;
   Weather delay_;
-  uint64_t in_order_from_us_ = 0;
+  uint64_t reliable_from_us_ = 0;
 };
 
 }  // namespace raft::sim

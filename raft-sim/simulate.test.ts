@@ -33,6 +33,11 @@ for (const scenario of ['calm', 'members', 'everything']) {
   }
 }
 
+for (const seed of testSeeds(2)) {
+  test(`a cluster under load has the same trace in the shim, seed ${seed}`, () =>
+    compare(['--scenario', 'load-everything', '--seed', `${seed}`, '--quiet']));
+}
+
 test('under load, a first member that starts late loads one snapshot and catches up', () => {
   const args = ['--scenario', 'load', '--seed', '3', '--nodes', '3', '--actions'];
   const trace = native([...args, '0 kill 3 0 9000']);

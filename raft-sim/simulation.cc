@@ -252,10 +252,7 @@ void Simulation::Transmit(Member* member, const Message& message) {
   std::string bytes;
   EncodeMessage(message, &bytes);
   const std::vector<uint64_t> copies = network_.Send(message.from, to, bytes.size(), now_us_);
-  // Each stale refusal makes a leader send a window again. TCP delivers none.
-  if (load_checks_.has_value() && network_.KeepsOrder(now_us_)) {
-    load_checks_->CheckQueue(message.from, to, network_.QueuedBytes(message.from, to, now_us_));
-  }
+  if (load_checks_.has_value()) load_checks_->CheckQueue(message, network_, now_us_);
   if (copies.empty() && Below(4) == 0) {
     AtNode(20 * kMs, member, [this, member, to] {
       member->node.replica()->ReportUnreachable(to);
