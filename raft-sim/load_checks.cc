@@ -80,8 +80,7 @@ void LoadChecks::CheckSnapshots(SimulatedNode* node) {
               latest.bytes, " bytes at entry ", latest.index);
   if (received) {
     ++record.received_snapshots;
-    // One may have been in flight when the faults ended, and each leader may send its own.
-    const uint64_t allowed = stage_ == Stage::kCatchingUp ? 1 + std::max<uint64_t>(leaders_, 1) : 0;
+    const uint64_t allowed = stage_ == Stage::kCatchingUp ? needed_snapshots_ : 0;
     if (stage_ == Stage::kFaults || record.received_snapshots <= allowed) return;
     invariants_->Violate("endless catch-up: node ", node->id(),
                          allowed == 0 ? " had caught up, and needed a snapshot again"
@@ -196,7 +195,8 @@ void LoadChecks::CheckService(uint64_t now_us, const SimulatedNode* leader) {
   }
   if (!is_new) return;
   term_ = leader->raft().term();
-  ++leaders_;
+  // Each leader may send its own. After a full disk, its latest one may be too old to be of use.
+  needed_snapshots_ += records_[leader->id()].lacking_snapshots > 0 ? 2 : 1;
   caught_up_.clear();
 }
 

@@ -3,7 +3,7 @@
 // At all times, files, memory and the number of snapshots stay within their bounds. When the faults
 // have ended, the writers go on, and the cluster passes three stages, each with a deadline:
 //
-//   1. It has a leader, and every node catches up, with one snapshot or two.
+//   1. It has a leader, and every node catches up, without loading snapshots again and again.
 //   2. The leader stays and commits, and every node keeps up without a snapshot.
 //   3. The writers delete their keys, and the space on disk returns.
 #ifndef RAFT_SIM_LOAD_CHECKS_H_
@@ -86,9 +86,10 @@ class LoadChecks {
   uint64_t began_us_ = 0;
   uint64_t deadline_us_ = 0;
   std::set<NodeId> caught_up_;
-  // The term of the latest leader, and how many leaders this stage has had.
+  // The term of the latest leader.
   Term term_;
-  uint64_t leaders_ = 0;
+  // How many snapshots a node may need to catch up. One may be in flight when the faults end.
+  uint64_t needed_snapshots_ = 1;
   // The commit index, and when it was first seen.
   Index committed_;
   uint64_t committed_us_ = 0;
