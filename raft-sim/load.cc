@@ -138,8 +138,6 @@ uint64_t Load::UnwrittenBytes() const {
          replica.config.max_uncommitted_bytes;
 }
 
-uint64_t Load::HeldBytes() const { return KeptLogBytes() / 4; }
-
 Load DrawLoad(uint64_t seed) {
   // The simulation, its network and its snapshots in parts use the seeds before this one.
   SeededRandom random(seed + 3);

@@ -56,10 +56,8 @@ struct Load {
   // The most that is queued for a link: while it carries a snapshot, and at any time.
   uint64_t StreamBytes() const;
   uint64_t QueueBytes() const;
-  // The most entries that a node has only in memory.
+  // The most entries and held proposals that a node has only in memory.
   uint64_t UnwrittenBytes() const;
-  // The most proposals that a leader holds back.
-  uint64_t HeldBytes() const;
 };
 
 Load DrawLoad(uint64_t seed);

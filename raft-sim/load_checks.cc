@@ -101,12 +101,8 @@ void LoadChecks::CheckSnapshots(SimulatedNode* node) {
 }
 
 void LoadChecks::CheckMemory(SimulatedNode* node) {
-  if (const uint64_t held = node->replica()->held_bytes(); held > load_.HeldBytes()) {
-    invariants_->Violate("node ", node->id(), " holds back ", held,
-                         " bytes of proposals, more than ", load_.HeldBytes());
-  }
   const UnstableLog& unstable = node->protocol().log().unstable();
-  uint64_t bytes = 0;
+  uint64_t bytes = node->replica()->held_bytes();
   for (Index index = unstable.offset(); index <= unstable.LastIndex(); index = index.Next()) {
     bytes += unstable.At(index).data.size();
   }
