@@ -49,7 +49,10 @@ int Fail(const std::string& message, int status) {
 
 int SaveBackup(const raftd::Options& options) {
   // An interrupted backup removes its temporary file.
-  for (const int signal : {SIGHUP, SIGINT, SIGTERM}) std::signal(signal, RequestStop);
+  for (const int signal : {SIGHUP, SIGINT, SIGTERM}) {
+    // Under nohup, it must survive the end of the terminal.
+    if (std::signal(signal, RequestStop) == SIG_IGN) std::signal(signal, SIG_IGN);
+  }
   // So does one that reaches the limit on file sizes.
   std::signal(SIGXFSZ, SIG_IGN);
   std::string summary;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import {
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -244,7 +245,36 @@ test('a failed backup says why, and leaves the earlier file and no other', async
   const link = join(scratch(context), 'link');
   symlinkSync(file, link);
   await fails(backup(node.clientPort, link), /name a regular file/);
+  const own = readdirSync(node.directory).filter((name) =>
+    /^(state|(log|snapshot)-\w+)$/.test(name),
+  );
+  assert.ok(own.length >= 3, own.join(' '));
+  for (const name of own) {
+    await fails(backup(node.clientPort, join(node.directory, name)), /a node's own files/);
+  }
   await fails(backup(node.clientPort, join(directory, 'missing/file')), /cannot create/);
   await node.signal('SIGKILL');
   await fails(backup(node.clientPort, file), /is not reachable/);
+});
+
+test('a backup under nohup survives a hangup', async (context) => {
+  const node = await (await start(context, 1)).leader();
+  const port = await serve(context, (client) => {
+    saving.child.kill('SIGHUP');
+    const server = connect(node.clientPort, '127.0.0.1').on('error', () => undefined);
+    client.pipe(server).pipe(client);
+  });
+  const file = join(scratch(context), 'sauvegarde d’été');
+  const saving = new Running('nohup', [program, 'backup', `127.0.0.1:${port}`, file], '');
+  const { status, stderr } = await saving.finished;
+  assert.equal(status, 0, stderr);
+});
+
+test('a link does not lead a restore into its source', async (context) => {
+  const source = scratch(context);
+  const link = join(scratch(context), 'link');
+  mkdirSync(join(source, 'inner'));
+  symlinkSync(join(source, 'inner'), link);
+  const args = ['--id', '1', '--peers', '1=127.0.0.1:1', '--data', link, '--restore', source];
+  assert.match((await raftd(...args).finished).stderr, /--data is inside the source/);
 });

@@ -87,7 +87,9 @@ Status Reader::ReadHeader() {
       return Damaged(block.size() < kHeaderSize ? "it is truncated" : "its header is corrupt");
     }
     return Status(StatusCode::kInvalidConfig,
-                  Cat(path_, " is damaged or not a backup; use a file from `raftd backup`"));
+                  Cat(path_,
+                      " is damaged or not a backup; use a file from `raftd backup`, or "
+                      "the whole directory of a node"));
   }
   const auto [term, index, time_ms] = numbers;
   if (index == 0 || index >= raft::kImpossible || term >= raft::kImpossible) {

@@ -123,15 +123,13 @@ Status RemoveSnapshots(raft::DataDirectory* directory) {
 // Writes a snapshot with the source's data and the new members, an empty log and an empty vote. A
 // node installs such a snapshot when it starts.
 Status WriteNodeFiles(const Options& options, Source* source, raft::DataDirectory* directory,
-                      size_t* keys) {
-  redis::Database database(0);
+                      redis::Database* database) {
   Status status = RemoveSnapshots(directory);
-  if (status.ok()) status = source->Load(directory, &database);
+  if (status.ok()) status = source->Load(directory, database);
   if (status.ok()) status = RemoveSnapshots(directory);
   // The addresses, removed ids and memory limits are those of the old members.
-  database.set_node_data({});
-  database.KeepLimitsOf({});
-  *keys = database.size();
+  database->set_node_data({});
+  database->KeepLimitsOf({});
 
   const raft::Identity identity = {ClusterNumber(options.cluster), options.id};
   raft::SnapshotInfo info = {{source->last().term, source->last().index + kIndexGap}, {}};
@@ -140,11 +138,27 @@ Status WriteNodeFiles(const Options& options, Source* source, raft::DataDirector
   std::unique_ptr<raft::Log> log;
   std::unique_ptr<raft::StateFile> state;
   if (status.ok()) status = raft::SnapshotWriter::Create(directory, identity, info, &writer);
-  if (status.ok()) status = database.Save(writer.get());
+  if (status.ok()) status = database->Save(writer.get());
   if (status.ok()) status = writer->Finish();
   if (status.ok()) status = raft::Log::Create(directory, identity, {}, &log);
   if (status.ok()) status = raft::StateFile::Create(directory, identity, &state);
   return status;
+}
+
+// What the user has to know about the new cluster.
+void Warn(const Options& options, const Source& source, const redis::Database& database,
+          raft::Logger* logger) {
+  for (const std::string& warning : source.Warnings()) logger->Log(LogLevel::kWarning, warning);
+  if (options.max_memory != 0 && database.used_bytes() > options.max_memory) {
+    logger->Log(
+        LogLevel::kWarning, "the data takes ", database.used_bytes(),
+        " bytes, more than --max-memory, so writes get OOM; raise the limit, or delete keys");
+  }
+  if (options.peers.size() > 1) {
+    logger->Log(LogLevel::kWarning,
+                "if this source has started a cluster before, nodes that are left from it can "
+                "corrupt this one; in that case, restore with another --cluster");
+  }
 }
 
 Status Restore(raft::Env* env, raft::RandomSource* random, raft::Logger* logger, Options* options) {
@@ -165,14 +179,15 @@ Status Restore(raft::Env* env, raft::RandomSource* random, raft::Logger* logger,
   status = raft::WriteFileAtomically(
       env, options->data, std::string(kUnfinishedMarker),
       raft::EncodeCheckedBlock(kMarkerMagic, {suffix, fingerprint, marker.path_checksum}), nullptr);
-  size_t keys = 0;
-  if (status.ok()) status = WriteNodeFiles(*options, source.get(), directory.get(), &keys);
+  redis::Database database(0);
+  if (status.ok()) status = WriteNodeFiles(*options, source.get(), directory.get(), &database);
   if (!status.ok()) return status;
-  // Before the last step, so that no crash can finish a restore without them.
-  for (const std::string& warning : source->Warnings()) logger->Log(LogLevel::kWarning, warning);
+  // Before the last step, so that no crash can finish a restore without the warnings.
+  Warn(*options, *source, database, logger);
   status = env->Rename(directory->Path(kUnfinishedMarker), directory->Path(kFinishedMarker));
   if (status.ok()) status = env->SyncDirectory(options->data);
   if (!status.ok()) return status;
+  const size_t keys = database.size();
   logger->Log(LogLevel::kInfo, "restored ", keys, keys == 1 ? " key" : " keys", " from ",
               options->restore, " into a new cluster; a node that joins it needs --cluster ",
               options->cluster);

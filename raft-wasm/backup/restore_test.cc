@@ -221,6 +221,20 @@ TEST_F(Restoring, ADirectoryRefusesTheCommandsThatTheOldNodesRefused) {
   EXPECT_EQ(Value(), "abcdef" + accepted);
 }
 
+TEST_F(Restoring, KeepsDataAboveTheMemoryLimitAndSaysSo) {
+  Options small = Node("in/file");
+  small.max_memory = 1;
+  ASSERT_EQ(Prepare(small), "");
+  EXPECT_TRUE(Says(said_.text, "more than --max-memory"));
+  EXPECT_EQ(Value(), "abcd");
+  for (const uint64_t enough : {0U, 1U << 20}) {
+    Options large = Node("in/file", Cat("large", enough));
+    large.max_memory = enough;
+    ASSERT_EQ(Prepare(large), "");
+    EXPECT_FALSE(Says(said_.text, "--max-memory"));
+  }
+}
+
 TEST_F(Restoring, RefusesADamagedSourceBeforeItCreatesAnything) {
   Damage("in/file", "abcd");
   for (const auto& [name, content] : Files("old")) {
@@ -275,6 +289,7 @@ TEST_F(Restoring, ARestartKeepsTheNameAndTheNewWrites) {
 TEST_F(Restoring, OnlyNodesWithTheSameDataAndMembersShareAName) {
   const std::string name = NameOf(Node("in/file"));
   EXPECT_TRUE(name.starts_with("raftd-restored-")) << name;
+  EXPECT_TRUE(Says(said_.text, "restore with another --cluster"));
   WriteBackup("copy", state_);
   EXPECT_EQ(NameOf(Node("in/copy", "second", 5)), name);
   WriteOtherBackup("other");
@@ -297,6 +312,7 @@ TEST_F(Restoring, ASoleMemberGetsANewNameEachTime) {
   Options alone = Node("in/file");
   alone.peers.erase(NodeId(5));
   const std::string name = NameOf(alone);
+  EXPECT_FALSE(Says(said_.text, "another --cluster"));
   EXPECT_EQ(NameOf(alone), name);
   alone.data = "again";
   EXPECT_NE(NameOf(alone), name);

@@ -78,12 +78,25 @@ Status Download(const Options& options, NodeClient* client, raft::File* file, ui
   return status;
 }
 
+// Whether the file begins like a node's log, snapshot or vote. A backup that took its place would
+// cost that node its data.
+bool IsFileOfNode(raft::Env* env, const std::string& path) {
+  std::unique_ptr<raft::File> file;
+  std::string magic;
+  return env->Open(path, raft::OpenMode::kRead, &file).ok() && file->Read(0, 8, &magic).ok() &&
+         magic.starts_with("RAFT") && magic.ends_with('\n') && !magic.starts_with("RAFTBK");
+}
+
 // Creates an empty file beside `path`, with a name of its own, that only its owner can read.
-Status CreateTemporary(const std::string& path, std::string* temporary) {
+Status CreateTemporary(raft::Env* env, const std::string& path, std::string* temporary) {
   struct stat existing = {};
   if (lstat(path.c_str(), &existing) == 0 && !S_ISREG(existing.st_mode)) {
     return Status(StatusCode::kInvalidConfig,
                   Cat(path, " is a directory, link or device; name a regular file"));
+  }
+  if (IsFileOfNode(env, path)) {
+    return Status(StatusCode::kInvalidConfig,
+                  Cat(path, " is one of a node's own files; give the backup another name"));
   }
   *temporary = path + ".partial-XXXXXX";
   if (Descriptor(mkstemp(temporary->data())).ok()) return Status::Ok();
@@ -97,7 +110,7 @@ Status Save(const Options& options, const volatile std::sig_atomic_t* interrupte
   raft::Env* const env = raft::PosixEnv();
   const std::string& path = options.backup_file;
   std::string temporary;
-  Status status = CreateTemporary(path, &temporary);
+  Status status = CreateTemporary(env, path, &temporary);
   if (!status.ok()) return status;
   NodeClient client(options.backup_node, interrupted);
   std::unique_ptr<raft::File> file;

@@ -157,14 +157,17 @@ Status CheckPorts(const Options& options) {
   return Status::Ok();
 }
 
-// Whether the directory that contains `path` is `directory`, or lies below it.
+// Whether `path`, which need not exist, lies below `directory` once links are followed.
 bool IsInside(std::string path, const std::string& directory) {
   const auto resolve = [](const std::string& name) {
     std::array<char, PATH_MAX> resolved = {};
     return realpath(name.c_str(), resolved.data()) == nullptr ? "" : Cat(resolved.data(), "/");
   };
   const std::string outer = resolve(directory);
-  return !outer.empty() && resolve(dirname(path.data())).starts_with(outer);
+  if (outer.empty()) return false;
+  const std::string inner = resolve(path);
+  if (!inner.empty()) return inner != outer && inner.starts_with(outer);
+  return resolve(dirname(path.data())).starts_with(outer);
 }
 
 Status Check(const Options& options) {
