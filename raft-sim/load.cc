@@ -70,6 +70,7 @@ ReplicaOptions DrawLoadedReplica(RandomSource* random, const Load& load) {
   options.log.memory_bytes = Draw(random, {20'000, 250'000});
   options.log.prepared_bytes = 2000;
   options.catch_up_bytes = Draw(random, {300'000, 1'000'000, 2'000'000});
+  options.slow_writers = true;
   Config& config = options.config;
   config.heartbeat_ticks = static_cast<int>(Draw(random, {1, 2}));
   config.adaptive_flow_control = random->Below(4) > 0;

@@ -9,9 +9,9 @@ namespace {
 // Fractions of the bound: a smaller lag is ordinary, and one up to the second slows nobody.
 constexpr uint64_t kOrdinaryFraction = 64;
 constexpr uint64_t kLargeFraction = 16;
-// In election timeouts: how long writers wait for a follower that gets no further, and how long not
-// at all for one that was too slow.
-constexpr uint64_t kWaitTimeouts = 5;
+// In election timeouts: how long writers wait for a follower that may be loading a snapshot, and
+// how long not at all for one that was too slow.
+constexpr uint64_t kLoadingTimeouts = 5;
 constexpr uint64_t kTooSlowTimeouts = 60;
 
 }  // namespace
@@ -93,7 +93,8 @@ void CatchUp::Judge(Follower* follower, bool gets_snapshot) {
     follower->period_committed = committed;
   }
   if (!follower->slows) follower->slowed_lag = lag;
-  follower->slows = follower->is_behind && now_ticks_ >= follower->too_slow_until_ticks &&
+  follower->slows = may_slow_ && follower->is_behind &&
+                    now_ticks_ >= follower->too_slow_until_ticks &&
                     (follower->slows || hardly_gains || lag > bound_ / 2);
   // Neither what was saved up nor a debt may count for long.
   const auto most = static_cast<int64_t>(IsWaitedFor(*follower) ? bound_ / kLargeFraction : 0);
@@ -131,7 +132,8 @@ void CatchUp::Spend(uint64_t bytes) {
 }
 
 bool CatchUp::IsWaitedFor(const Follower& follower) const {
-  return follower.slows && !follower.unreachable && HasAdvancedWithin(follower, kWaitTimeouts);
+  return follower.slows && !follower.unreachable &&
+         HasAdvancedWithin(follower, follower.snapshot_bytes > 0 ? kLoadingTimeouts : 1);
 }
 
 bool CatchUp::HasAdvancedWithin(const Follower& follower, uint64_t timeouts) const {

@@ -27,9 +27,9 @@ class CatchUp {
  public:
   using Senders = std::map<NodeId, SnapshotSender>;
 
-  // All are borrowed.
-  CatchUp(const Node* node, const DurableStorage* storage, const Senders* senders)
-      : node_(node), storage_(storage), senders_(senders) {}
+  // The objects are borrowed. Unless it may slow the writers, it only keeps the log.
+  CatchUp(const Node* node, const DurableStorage* storage, const Senders* senders, bool may_slow)
+      : node_(node), storage_(storage), senders_(senders), may_slow_(may_slow) {}
 
   // `bound` is in bytes; with 0, nothing is done for anybody.
   void Tick(uint64_t bound);
@@ -80,6 +80,7 @@ class CatchUp {
   const Node* const node_;
   const DurableStorage* const storage_;
   const Senders* const senders_;
+  const bool may_slow_;
   uint64_t now_ticks_ = 0;
   uint64_t bound_ = 0;
   // The term of what is known, and the commit index at the last tick.

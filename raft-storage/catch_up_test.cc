@@ -92,6 +92,7 @@ class UnderLoad : public testing::Test {
     options_.log.prepared_bytes = 0;
     options_.snapshot_bytes = kSnapshotBytes;
     options_.snapshot_piece_bytes = 500;
+    options_.slow_writers = true;
     options_.config.max_message_bytes = 2000;
     options_.config.max_inflight_bytes = 20'000;
   }
@@ -214,7 +215,38 @@ TEST_F(UnderLoad, AFollowerThatStaysAtItsDistanceIsWaitedFor) {
   EXPECT_EQ(slow().restored, 0);
 }
 
-TEST_F(UnderLoad, WithoutTheOptionNothingIsKeptAndNobodySlowed) {
+// Programs may learn an entry's index so.
+TEST_F(UnderLoad, ByDefaultAProposalIsInTheLogAtOnce) {
+  options_.slow_writers = ReplicaOptions().slow_writers;
+  ReturnWith(4000);
+  for (int tick = 0; tick < 100; ++tick) {
+    const Index before = leader().node().last_index();
+    Run(1, 10);
+    ASSERT_EQ(leader().node().last_index(), before + 10);
+  }
+}
+
+TEST_F(UnderLoad, AMembershipChangeOvertakesNoHeldProposal) {
+  ReturnWith(4000);
+  RunUntilSlowed();
+  MembershipChange change;
+  change.steps = {{MembershipChangeType::kRemove, NodeId(1)}};
+  ASSERT_TRUE(leader().replica->ProposeMembershipChange(change).ok());
+  Settle();
+  EXPECT_EQ(second().applied.size(), written_);
+}
+
+TEST_F(UnderLoad, WritersWaitForAFrozenFollowerForOneTimeout) {
+  ReturnWith(4000);
+  while (slow().applied.empty() && written_ < 10'000) Run(1, 10);
+  RunUntilSlowed();
+  line_bytes_ = 0;
+  line_.clear();
+  Run(kElectionTicks + 2, 10);
+  EXPECT_EQ(leader().applied.size(), written_);
+}
+
+TEST_F(UnderLoad, WithABoundOf0NothingIsKeptAndNobodySlowed) {
   options_.catch_up_bytes = 0;
   ReturnWith(4000);
   Run(200, 10);
@@ -327,15 +359,21 @@ TEST_F(UnderLoad, NodesMakeLargeSnapshotsAtDifferentEntries) {
   options_.config = {};
   value_bytes_ = 100'000;
   Start();
-  Run(130, 1);
-  std::set<Index> starts;
-  for (const auto& [id, member] : members_) {
-    ASSERT_EQ(member->saved.size(), 2u) << id.value();
-    starts.insert(member->saved.begin(), member->saved.end());
-  }
-  ASSERT_EQ(starts.size(), 6u);
-  for (auto start = starts.begin(); std::next(start) != starts.end(); ++start) {
-    EXPECT_GE(*std::next(start) - *start, 15u);
+  for (const char* const when : {"in a new group", "after a snapshot of all"}) {
+    SCOPED_TRACE(when);
+    for (const auto& [id, member] : members_) member->saved.clear();
+    Run(130, 1);
+    std::set<Index> starts;
+    for (const auto& [id, member] : members_) {
+      ASSERT_EQ(member->saved.size(), 2u) << id.value();
+      starts.insert(member->saved.begin(), member->saved.end());
+      member->replica->RequestSnapshot();
+    }
+    ASSERT_EQ(starts.size(), 6u);
+    for (auto start = starts.begin(); std::next(start) != starts.end(); ++start) {
+      EXPECT_GE(*std::next(start) - *start, 15u);
+    }
+    Run(3, 0);
   }
 }
 
@@ -388,6 +426,18 @@ TEST_F(AfterADeletion, TheSpaceReturnsWheneverANodeIsStartedAgain) {
   ExpectSmallFiles();
 }
 
+TEST_F(AfterADeletion, TheLogOfASmallStateGoesThoughThatIsWrittenAgain) {
+  state_bytes_ = 1000;
+  Run(5 * kElectionTicks, 1);
+  value_bytes_ = 100'000;
+  Run(6, 1);
+  value_bytes_ = 0;
+  Delete();
+  state_bytes_ = 1000;
+  Run(5 * kElectionTicks, 1);
+  ExpectSmallFiles();
+}
+
 TEST_F(AfterADeletion, TheSpaceReturnsOnANodeThatWasAway) {
   line_bytes_ = 0;
   Delete();
@@ -398,7 +448,7 @@ TEST_F(AfterADeletion, TheSpaceReturnsOnANodeThatWasAway) {
   ExpectSmallFiles();
 }
 
-TEST_F(AfterADeletion, AStateThatFillsAgainCostsNoSnapshot) {
+TEST_F(AfterADeletion, AStateThatFillsAgainAndAgainCostsSnapshotsOnce) {
   const size_t snapshots = leader().saved.size();
   for (int round = 0; round < 10; ++round) {
     Delete();
@@ -406,7 +456,7 @@ TEST_F(AfterADeletion, AStateThatFillsAgainCostsNoSnapshot) {
     state_bytes_ = 1 << 20;
     Run(1, 1);
   }
-  EXPECT_EQ(leader().saved.size(), snapshots);
+  EXPECT_LE(leader().saved.size(), snapshots + 2);
 }
 
 }  // namespace

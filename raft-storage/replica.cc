@@ -87,7 +87,7 @@ Status Replica::Open(Env* env, const std::string& directory, const ReplicaOption
   config.applied = opened->applied_.index;
   opened->node_ = std::make_unique<Node>(config, storage, random, logger);
   opened->receiver_.emplace(storage);
-  opened->catch_up_.emplace(opened->node_.get(), storage, &opened->senders_);
+  opened->catch_up_.emplace(opened->node_.get(), storage, &opened->senders_, options.slow_writers);
   *replica = std::move(opened);
   return status;
 }
@@ -100,7 +100,7 @@ Status Replica::Restore() {
   if (!status.ok()) return status;
   applied_ = reader->info().position;
   membership_ = reader->info().membership;
-  schedule_.Restored(reader->info(), reader->offset());
+  schedule_.Restored(reader->info(), reader->offset(), /*is_received=*/node_ != nullptr);
   schedule_.Measured(application_->StateBytes());
   snapshot_due_ = false;
   return status;
@@ -120,8 +120,7 @@ void Replica::Tick() {
   if (now_ticks_ == static_cast<uint64_t>(node_->config().election_ticks)) {
     schedule_.FoundOlder(storage_->OlderSnapshotBytes());
   }
-  const bool has_shrunk = schedule_.HasStateShrunk(storage_->LogBytesAfter(Index()));
-  shrunk_ticks_ = has_shrunk ? shrunk_ticks_ + 1 : 0;
+  schedule_.Tick(storage_->LogBytesAfter(Index()));
 }
 
 void Replica::TickSenders() {
@@ -217,14 +216,14 @@ Status Replica::Hold(NodeId proposer, std::vector<Bytes> batch) {
   return Status::Ok();
 }
 
-void Replica::ReleaseProposals() {
+void Replica::ReleaseProposals(bool all) {
   if (held_.empty()) return;
   if (node_->role() != Role::kLeader || held_term_ != node_->term()) held_ = {};
   // If the transfer fails, they are still to be appended.
   if (node_->transferee() != kNoNode) return;
   const uint64_t longest = kHoldTimeouts * static_cast<uint64_t>(node_->config().election_ticks);
   while (true) {
-    const bool is_free = catch_up_->HasCredit() || held_.bytes() > CatchUpBound() / 4;
+    const bool is_free = all || catch_up_->HasCredit() || held_.bytes() > CatchUpBound() / 4;
     const std::optional<std::vector<Bytes>> batch =
         held_.Take(is_free ? now_ticks_ : now_ticks_ - std::min(longest, now_ticks_));
     if (!batch.has_value()) return;
@@ -239,13 +238,15 @@ void Replica::ReportUnreachable(NodeId node) {
 }
 
 Status Replica::ProposeMembershipChange(const MembershipChange& change) {
+  // It must not overtake them.
+  ReleaseProposals(/*all=*/true);
   return disk_full_ ? Status(StatusCode::kNoSpace) : node_->ProposeMembershipChange(change);
 }
 
 Status Replica::Work() {
   if (const Status status = ReceivePieces(); !status.ok()) return status;
   catch_up_->Follow();
-  ReleaseProposals();
+  ReleaseProposals(/*all=*/false);
   if (const Status status = storage_->KeepLogAfter(catch_up_->KeptAfter()); !status.ok()) {
     return status;
   }
@@ -436,12 +437,12 @@ void Replica::Apply() {
         membership_changed_ = true;
       } else if (!entry.data.empty()) {
         application_->Apply(entry);
+        schedule_.Measured(application_->StateBytes());
       }
       applied_ = {entry.term, entry.index};
       schedule_.Applied(entry.EncodedSize());
       pace_.Applied(entry.EncodedSize());
     }
-    schedule_.Measured(application_->StateBytes());
     Deliver(applies_.front().responses);
   }
 }
@@ -469,8 +470,7 @@ void Replica::AnswerReads() {
 
 Status Replica::Reclaim() {
   const int election_ticks = node_->config().election_ticks;
-  if (shrunk_ticks_ / election_ticks >= kShrunkTimeouts) {
-    shrunk_ticks_ = 0;
+  if (schedule_.shrunk_ticks() / election_ticks >= kShrunkTimeouts) {
     schedule_.Reclaims();
     // It would hold what was deleted.
     snapshot_due_ |= saver_ != nullptr;
@@ -503,7 +503,7 @@ Status Replica::Reclaim() {
 Status Replica::BeginSnapshot() {
   receiver_->GiveUp(node_->term(), applied_.index);
   snapshot_due_ = false;
-  schedule_.Begun();
+  schedule_.Begun(membership_);
   pace_.Begin();
   Status status = storage_->StartSnapshot({applied_, membership_}, &writer_);
   if (status.ok()) saver_ = application_->BeginSave(writer_.get());

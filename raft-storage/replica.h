@@ -88,10 +88,12 @@ struct ReplicaOptions {
   // as many while nothing is applied; by less only if writers would suffer. At least 1.
   size_t snapshot_tick_bytes = 1 << 20;
   // For a follower that is behind, a leader keeps so many bytes of the log, or three times the
-  // last snapshot's size, if that is more. As a last resort it slows the writers, by holding
-  // proposals back for up to two election timeouts; see catch_up.h. With 0 it does neither. The
-  // default is 16 times snapshot_bytes.
+  // last snapshot's size, if that is more; with 0, none. The default is 16 times snapshot_bytes.
   std::optional<uint64_t> catch_up_bytes = std::nullopt;
+  // If that is not enough, a leader holds proposals back, each for up to two election timeouts; see
+  // catch_up.h. Then a proposal need not be in the log when Propose returns, and is lost if the
+  // leadership moves first.
+  bool slow_writers = false;
 };
 
 class Replica {
@@ -168,7 +170,8 @@ class Replica {
   uint64_t CatchUpBound() const;
   bool HoldsProposals() const { return !held_.empty() || catch_up_->SlowsWriters(); }
   Status Hold(NodeId proposer, std::vector<Bytes> batch);
-  void ReleaseProposals();
+  // Appends those that are held, or as many as it is time for.
+  void ReleaseProposals(bool all);
   Status ReceivePieces();
   void SendPieces();
   void Distribute(const Ready& ready);
@@ -216,8 +219,6 @@ class Replica {
   // Whether the log has yet to say that a membership change is committed.
   bool membership_changed_ = false;
   SnapshotSchedule schedule_;
-  // For how many ticks the state has been much smaller than the files.
-  int shrunk_ticks_ = 0;
   std::optional<Reclaiming> reclaiming_;
   uint64_t next_nudge_ticks_ = 0;
   bool snapshot_due_ = false;

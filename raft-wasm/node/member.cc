@@ -46,7 +46,9 @@ raft::ReplicaOptions ReplicaOptionsFrom(const Options& options) {
   // What a follower has not acknowledged takes memory on the leader.
   replica.config.max_inflight_bytes = ShareOfMemory(options, 32, 16 << 20);
   replica.log.memory_bytes = ShareOfMemory(options, 16, 32 << 20);
-  replica.catch_up_bytes = kCatchUpBytes;
+  replica.catch_up_bytes =
+      std::max(kCatchUpBytes, 3 * std::min(options.snapshot_bytes, ~uint64_t{0} / 3));
+  replica.slow_writers = true;
   replica.config.adaptive_flow_control = true;
   replica.snapshot_bytes = options.snapshot_bytes;
   for (const auto& [id, endpoint] : options.peers) replica.first_members.voters.push_back(id);

@@ -533,6 +533,17 @@ TEST_F(MemberTest, APauseOfTheNodeItselfFailsNothing) {
   EXPECT_FALSE(leader->failed.contains(write));
 }
 
+// As when the disk or the processors that they share are busy.
+TEST_F(MemberTest, PausesOfAllNodesDeposeNoLeader) {
+  StartCluster(3);
+  TestNode* const leader = Leader();
+  for (int round = 0; round < 50; ++round) {
+    for (const auto& node : nodes_) Run(node.get(), 1'000'000);
+    ASSERT_EQ(Leader(), leader) << round;
+    Write(leader, "a");
+  }
+}
+
 TEST_F(MemberTest, AFullDiskRefusesWritesAndRecovers) {
   StartCluster(1);
   TestNode* const node = nodes_[0].get();

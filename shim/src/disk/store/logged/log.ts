@@ -177,6 +177,8 @@ export class Log {
 
   /** Takes a log that holds no records back to the start of the file, as its next record could. */
   rewind(): void {
+    // Until the next drain has ended, only what is before the tail can take a removal.
+    if (this.#tail.offset - HEADER_SIZE < this.#reserveBytes) return;
     this.#head = { ...this.#head, offset: HEADER_SIZE, lap: this.#tail.lap + 1 };
   }
 
