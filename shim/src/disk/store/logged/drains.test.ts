@@ -8,7 +8,7 @@ import { PowerLossLog } from '../../testing/power-loss-log.ts';
 import { Random } from '../../testing/random.ts';
 import { readFile, writeFile } from '../../tree/files.ts';
 import { MemoryMedium, MemoryStore } from '../memory.ts';
-import type { Durability, StoreOperation } from '../store.ts';
+import type { StoreOperation } from '../store.ts';
 import { LoggedStore } from './store.ts';
 
 const MAX_SIZE = 4 << 20;
@@ -18,13 +18,13 @@ const PIECE = 32 << 10;
 async function openSlow(medium = new MemoryMedium(), place = new PowerLossLog(new Random(1))) {
   const host = Object.assign(new ManualHost(), { systemTime: () => place.host.systemTime() });
   class SlowStore extends MemoryStore {
-    override async commit(operations: readonly StoreOperation[], durability: Durability) {
+    override async commit(operations: readonly StoreOperation[]) {
       const bytes = operations.reduce(
         (sum, each) => sum + ('value' in each ? each.value.length : 0),
         0,
       );
       if (bytes > PIECE) await sleep(host, bytes / 1024);
-      await super.commit(operations, durability);
+      await super.commit(operations);
     }
     delete = () => this.close();
   }
