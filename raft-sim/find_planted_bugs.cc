@@ -28,12 +28,12 @@ constexpr struct {
   const char* symptom = "";
 } kBugs[] = {
     {Bug::kSecondVote, 2, "votes again in a term"},
-    {Bug::kVoteForShortLog, 1, "votes for candidates that lack entries"},
+    {Bug::kVoteForShortLog, 2, "votes for candidates that lack entries"},
     {Bug::kForgottenVote, 1, "restarts without its vote"},
     {Bug::kEarlyPromise, 1, "answers before term, vote and entries are durable"},
     {Bug::kOldTermByCounting, 1438, "commits entries of earlier terms by counting"},
     {Bug::kUncheckedRead, 237, "reads as leader without asking whether it still is one"},
-    {Bug::kReadInNewTerm, 373, "reads as leader before it knows how far others committed"},
+    {Bug::kReadInNewTerm, 361, "reads as leader before it knows how far others committed"},
     {Bug::kTruncatedByOldNews, 1, "cuts off entries because of a late message"},
     {Bug::kOneMajority, 29'867, "in a joint configuration elects by the new voters alone"},
     {Bug::kAppliedTwice, 2, "applies a repeated command again"},

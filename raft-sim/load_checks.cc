@@ -80,7 +80,7 @@ void LoadChecks::CheckSnapshots(SimulatedNode* node) {
               latest.bytes, " bytes at entry ", latest.index);
   if (received) {
     ++record.received_snapshots;
-    const uint64_t allowed = stage_ == Stage::kCatchingUp ? needed_snapshots_ : 0;
+    const uint64_t allowed = record.has_caught_up ? 0 : needed_snapshots_;
     if (stage_ == Stage::kFaults || record.received_snapshots <= allowed) return;
     invariants_->Violate("endless catch-up: node ", node->id(),
                          allowed == 0 ? " had caught up, and needed a snapshot again"
@@ -154,6 +154,7 @@ bool LoadChecks::CheckProgress(uint64_t now_us, const SimulatedNode* leader,
         break;
       }
       trace_->Add("all nodes have caught up");
+      for (const NodeId id : caught_up_) records_[id].has_caught_up = true;
       Begin(Stage::kKeepingUp, now_us, kKeepUpUs + load_.CatchUpUs());
       break;
     case Stage::kKeepingUp:

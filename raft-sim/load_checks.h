@@ -54,6 +54,8 @@ class LoadChecks {
     uint64_t early_snapshots = 0;
     // Snapshots that it got from a leader in this stage.
     uint64_t received_snapshots = 0;
+    // A node with damaged files is not waited for, and may catch up later.
+    bool has_caught_up = false;
     // Its files are within their bound again after so many snapshots.
     uint64_t lacking_snapshots = 0;
   };

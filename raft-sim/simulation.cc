@@ -197,7 +197,9 @@ void Simulation::Tick(Member* member) {
 
 void Simulation::Announce(Member* member) {
   SimulatedNode& node = member->node;
-  if (load_checks_->IsAnnounced(node)) return;
+  // A group that stays in a joint configuration takes no update, and would never come to rest.
+  const bool is_quiet = phase_ != Phase::kActive && phase_ != Phase::kCalm;
+  if (is_quiet || load_checks_->IsAnnounced(node)) return;
   if (node.raft().leader() != kNoNode && node.raft().membership().Members().Contains(node.id())) {
     MembershipChange change;
     change.steps = {{MembershipChangeType::kUpdate, node.id()}};
