@@ -20,6 +20,7 @@ constexpr int64_t kFirstFraction = 4;
 void SnapshotPace::Begin() {
   allowed_bytes_ = std::max<int64_t>(tick_bytes_ / kFirstFraction, 1);
   burst_ticks_ = rest_ticks_ = 0;
+  speed_ = 1;
 }
 
 void SnapshotPace::Tick() {
@@ -31,7 +32,7 @@ void SnapshotPace::Tick() {
   if (rest_ticks_ > 0) {
     --rest_ticks_;
   } else if (burst_ticks_++ == 0) {
-    allowed_bytes_ = std::max(allowed_bytes_, kCycle * tick_bytes_);
+    allowed_bytes_ = std::max(allowed_bytes_, speed_ * kCycle * tick_bytes_);
   }
 }
 
@@ -43,10 +44,13 @@ void SnapshotPace::Applied(uint64_t entry_bytes) {
 void SnapshotPace::Wrote(uint64_t bytes) {
   allowed_bytes_ -= static_cast<int64_t>(bytes);
   if (MayWrite() || burst_ticks_ == 0) return;
+  speed_ = burst_ticks_ == 1 ? std::min(speed_ + 1, kIdleFactor) : 1;
   rest_ticks_ = (kCycle - 1) * burst_ticks_;
   burst_ticks_ = 0;
 }
 
-bool SnapshotPace::IsOverdue() const { return allowed_bytes_ > kIdleFactor * tick_bytes_; }
+bool SnapshotPace::IsOverdue() const {
+  return allowed_bytes_ > std::max(kIdleFactor, speed_ * kCycle + 1) * tick_bytes_;
+}
 
 }  // namespace raft

@@ -33,6 +33,8 @@ class SnapshotPace {
   // In how many ticks the present burst has been written; 0 between bursts.
   int64_t burst_ticks_ = 0;
   int64_t rest_ticks_ = 0;
+  // Bursts grow by this factor as long as each takes less than a tick.
+  int64_t speed_ = 1;
 };
 
 }  // namespace raft

@@ -32,9 +32,10 @@ Outcome Pass(int64_t disk_bytes, int interval) {
   return outcome;
 }
 
-TEST(SnapshotPace, WritesItsBytesPerTickOnAFastDisk) {
-  EXPECT_EQ(Pass(100 * kTickBytes, 1).bytes, kTicks * kTickBytes);
-  EXPECT_GT(Pass(100 * kTickBytes, kTicks).bytes, 3 * kTicks * kTickBytes);
+TEST(SnapshotPace, HurriesOnAFastDiskOrAnIdleNode) {
+  EXPECT_GE(Pass(3 * kTickBytes, 1).bytes, kTicks * kTickBytes * 9 / 10);
+  EXPECT_GT(Pass(100 * kTickBytes, 1).bytes, 3 * kTicks * kTickBytes);
+  EXPECT_GT(Pass(4 * kTickBytes, kTicks).bytes, 3 * kTicks * kTickBytes);
 }
 
 TEST(SnapshotPace, LeavesASlowDiskToTheWritersMostOfTheTime) {
