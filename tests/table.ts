@@ -605,6 +605,7 @@ const integration = [
     slow('raft-wasm/access', 'raft-wasm'),
     slow('raft-wasm/{jepsen,slow-link} raft-sim/simulate', RAFT, { cores: 1 }),
     slow('raft-wasm/{large-state,upgrade}', RAFTD, { cores: 1, seconds: 90 }),
+    slow('raft-wasm/overload', RAFTD, { cores: 1, seconds: 150 }),
     slow('raft-wasm/sustained-load', RAFTD, { cores: 2, seconds: scaled(60, 660) }),
     slow('raft-wasm/tests/redis/suite', 'raft-wasm/redis', { cores: 1 }),
   ),

@@ -64,6 +64,11 @@ void AppendFrame(FrameType type, std::string_view payload, std::string* out) {
 }
 
 void AppendMessage(const raft::Message& message, std::string* out) {
+  // A string that grew by itself would take twice the size of a large entry.
+  constexpr size_t kOtherBytes = 256;
+  size_t bytes = 0;
+  for (const raft::Entry& entry : message.entries) bytes += entry.data.size() + kOtherBytes / 8;
+  if (bytes > kKeptFrameCapacity) out->reserve(out->size() + bytes + kOtherBytes);
   const size_t start = BeginFrame(FrameType::kMessage, out);
   raft::EncodeMessage(message, out);
   EndFrame(start, out);
@@ -107,7 +112,17 @@ FrameReader::Outcome FrameReader::Next(FrameType* type, std::string_view* payloa
   const uint64_t size = raft::ReadUnsigned(rest.substr(0, kSizeBytes));
   if (size > max_payload_)
     return Fail(raft::Cat("a frame of ", size, " bytes, which exceeds the limit"));
-  if (rest.size() < kHeaderSize + size) return Outcome::kNone;
+  if (rest.size() < kHeaderSize + size) {
+    // As in AppendMessage. The last read may bring the beginning of the next frame too.
+    constexpr size_t kLargestReserved = 128 << 20;
+    const size_t needed = taken_ + static_cast<size_t>(size) + (128 << 10);
+    if (size > kKeptFrameCapacity && size < kLargestReserved && needed > buffer_.capacity()) {
+      std::string grown;
+      grown.reserve(needed);
+      buffer_.swap(grown.append(buffer_));
+    }
+    return Outcome::kNone;
+  }
   const std::string_view frame = rest.substr(0, kHeaderSize + size);
   if (Checksum(frame) != raft::ReadUnsigned(frame.substr(kSizeBytes, kChecksumBytes))) {
     return Fail("a frame with a wrong checksum");
