@@ -148,19 +148,24 @@ Transfer Send(const Descriptor& socket, std::string_view bytes, size_t* sent) {
   return Transfer::kDone;
 }
 
+std::string* Output::buffer() {
+  if (buffer_.size() >= kKeptCapacity) {
+    full_bytes_ += buffer_.size();
+    full_.emplace_back().swap(buffer_);
+  }
+  return &buffer_;
+}
+
 Transfer Output::Send(const Descriptor& socket) {
   while (size() > 0) {
+    const std::string_view part = full_.empty() ? buffer_ : full_.front();
     size_t sent = 0;
-    const Transfer outcome = raftd::Send(socket, std::string_view(buffer_).substr(sent_), &sent);
-    if (outcome != Transfer::kDone) {
-      // Moving the rest forward only when at least as much was sent keeps the cost linear.
-      if (sent_ >= size()) {
-        buffer_.erase(0, sent_);
-        sent_ = 0;
-      }
-      return outcome;
-    }
+    const Transfer outcome = raftd::Send(socket, part.substr(sent_), &sent);
+    if (outcome != Transfer::kDone) return outcome;
     sent_ += sent;
+    if (full_.empty() || sent_ < part.size()) continue;
+    full_bytes_ -= std::exchange(sent_, 0);
+    full_.pop_front();
   }
   buffer_.clear();
   // Assigning an empty string would keep the memory.

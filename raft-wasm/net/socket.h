@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -74,15 +75,19 @@ Transfer Send(const Descriptor& socket, std::string_view bytes, size_t* sent);
 // Bytes on their way into a socket.
 class Output {
  public:
-  // Where to append.
-  std::string* buffer() { return &buffer_; }
+  // Where to append, until the next call.
+  std::string* buffer();
   // How many bytes wait.
-  size_t size() const { return buffer_.size() - sent_; }
+  size_t size() const { return full_bytes_ + buffer_.size() - sent_; }
   // Sends as much as the socket takes.
   Transfer Send(const Descriptor& socket);
 
  private:
+  // The parts before buffer_, and their size. One long string would double as it grows.
+  std::list<std::string> full_;
+  size_t full_bytes_ = 0;
   std::string buffer_;
+  // Of the first part.
   size_t sent_ = 0;
 };
 

@@ -54,5 +54,24 @@ TEST(Output, GivesBackTheMemoryOfWhatWasLarge) {
   EXPECT_LE(output.buffer()->capacity(), size_t{1 << 20});
 }
 
+TEST(Output, SendsInOrderWhatItKeepsInParts) {
+  const Pair pair;
+  Output output;
+  std::string expected;
+  std::string received;
+  for (char c = 'a'; c <= 'z'; ++c) {
+    expected.append(700'000, c);
+    output.buffer()->append(700'000, c);
+    EXPECT_LT(output.buffer()->capacity(), size_t{2 << 20});
+    if (c % 8 == 0) output.Send(pair.server);
+  }
+  while (received.size() < expected.size()) {
+    ASSERT_NE(output.Send(pair.server), Transfer::kFailed);
+    while (Receive(pair.client, &received) == Transfer::kDone) continue;
+  }
+  EXPECT_EQ(output.size(), 0U);
+  EXPECT_TRUE(received == expected);
+}
+
 }  // namespace
 }  // namespace raftd

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "raft-wasm/redis/call.h"
+
 namespace raftd {
 namespace {
 
 // One node's writes in flight may add this part of the limit, or else there is only one.
 constexpr uint64_t kInFlightShare = 16;
-
-constexpr std::string_view kOutOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 
 }  // namespace
 
@@ -35,7 +35,7 @@ void Admission::Work() {
     queue_.pop_front();
     if (verdict == Verdict::kRefuse) {
       has_refused_ = true;
-      client_->Refuse(write.ticket, kOutOfMemory);
+      client_->Refuse(write.ticket, redis::kOutOfMemory);
       continue;
     }
     Propose(write.ticket, write.data, growth);

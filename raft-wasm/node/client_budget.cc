@@ -20,14 +20,14 @@ uint64_t Left(uint64_t limit, uint64_t used) { return limit - std::min(limit, us
 }  // namespace
 
 ClientLimits ClientLimits::For(uint64_t max_memory) {
-  // A 32-bit address space is to last with twice max-memory, and a request is copied several times
-  // on its way through the log.
-  constexpr bool kIsTight = sizeof(void*) == 4;
+  // WebAssembly is to get by with twice max-memory. When every node takes one of the largest
+  // requests at once, the leader holds about ten copies of that size.
   const uint64_t memory = max_memory == 0 ? uint64_t{1} << 60 : max_memory;
-  const uint64_t request = std::max(memory / (kIsTight ? 8 : 2), 16 * kMiB);
-  const uint64_t reply = std::max(memory / (kIsTight ? 4 : 2), 32 * kMiB);
+  const uint64_t request = std::max(memory / (kHasSmallAddressSpace ? 16 : 2), 8 * kMiB);
+  const uint64_t reply =
+      kHasSmallAddressSpace ? std::max(memory / 8, 16 * kMiB) : std::max(memory / 2, 32 * kMiB);
   ClientLimits limits;
-  limits.budget = std::max(memory / (kIsTight ? 8 : 4), 8 * kMiB);
+  limits.budget = std::max(memory / (kHasSmallAddressSpace ? 8 : 4), 8 * kMiB);
   limits.hard_limit = limits.budget + limits.budget / 2 + reply;
   limits.request = static_cast<size_t>(std::min<uint64_t>(request, redis::kMaxEntryBytes));
   limits.reply = static_cast<size_t>(std::min<uint64_t>(reply, redis::kMaxReplySize));
@@ -51,10 +51,20 @@ void ClientBudget::Update(Account* account, const Usage& usage) {
     holders_[account->place_] = holders_.back();
     holders_.pop_back();
   }
+  if (account == excused_ && usage.buffers < excused_bytes_) {
+    excused_ = nullptr;
+    excused_bytes_ = 0;
+  }
   if (account != borrower_) return;
   borrower_served_ |= account->is_busy();
   const bool is_answered = borrower_served_ && !account->is_busy() && !usage.in_transaction;
   if (is_answered || held == 0 || (before > kAllowance && held <= kAllowance)) borrower_ = nullptr;
+}
+
+void ClientBudget::Excuse(const Account& account, size_t reply_bytes) {
+  if (reply_bytes <= limits_.reply || excused_ != nullptr) return;
+  excused_ = &account;
+  excused_bytes_ = reply_bytes;
 }
 
 void ClientBudget::Transferred(Account* account, size_t bytes) {
@@ -116,9 +126,12 @@ ClientBudget::Account* ClientBudget::TakeWoken() {
 
 ClientBudget::Account* ClientBudget::Largest() const {
   Account* largest = nullptr;
+  size_t most = kAllowance;
   for (Account* const holder : holders_) {
-    const size_t least = largest == nullptr ? kAllowance : largest->usage_.buffers;
-    if (holder->usage_.buffers > least) largest = holder;
+    const size_t bytes = holder->usage_.buffers - (holder == excused_ ? excused_bytes_ : 0);
+    if (bytes <= most) continue;
+    largest = holder;
+    most = bytes;
   }
   return largest;
 }

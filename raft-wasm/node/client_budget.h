@@ -19,6 +19,8 @@
 
 namespace raftd {
 
+inline constexpr bool kHasSmallAddressSpace = sizeof(void*) == 4;
+
 // What follows from a node's max-memory, in bytes.
 struct ClientLimits {
   static ClientLimits For(uint64_t max_memory);
@@ -71,6 +73,9 @@ class ClientBudget {
 
   // An account has to be updated to no usage before it is destroyed, and must not wait then.
   void Update(Account* account, const Usage& usage);
+  // To be called before the update for a write's reply. One reply at a time that is above the limit
+  // for replies does not count towards the hard limit: it has data that is gone from the state.
+  void Excuse(const Account& account, size_t reply_bytes);
   // The client has sent or read this many bytes.
   void Transferred(Account* account, size_t bytes);
   // How much more the client may take now. SIZE_MAX for the borrower.
@@ -85,7 +90,9 @@ class ClientBudget {
   bool CanWake() const;
 
   // The client to disconnect because of the hard limit, or null.
-  Account* Excessive() const { return total_ > limits_.hard_limit ? Largest() : nullptr; }
+  Account* Excessive() const {
+    return total_ > limits_.hard_limit + excused_bytes_ ? Largest() : nullptr;
+  }
   // Lets a tick pass. Returns the clients to disconnect because they keep others waiting.
   std::vector<Account*> Tick();
 
@@ -110,6 +117,8 @@ class ClientBudget {
   // When the borrower began, and whether it has been busy since.
   uint64_t borrowed_ticks_ = 0;
   bool borrower_served_ = false;
+  const Account* excused_ = nullptr;
+  size_t excused_bytes_ = 0;
   // Clients that waited together with a stalled one are likely to stall too.
   bool prefers_newest_ = false;
 };

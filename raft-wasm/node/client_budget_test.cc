@@ -22,7 +22,8 @@ class ClientBudgetTest : public testing::Test {
     return budget_.Tick();
   }
 
-  ClientBudget budget_{{.budget = 32 * kMiB, .hard_limit = 80 * kMiB}, kPatience};
+  ClientBudget budget_{{.budget = 32 * kMiB, .hard_limit = 80 * kMiB, .reply = 32 * kMiB},
+                       kPatience};
   Account hog_;
   Account first_;
   Account second_;
@@ -109,6 +110,16 @@ TEST_F(ClientBudgetTest, NamesTheLargestBuffersAtTheHardLimit) {
   Hold(&second_, 30 * kMiB);
   EXPECT_EQ(budget_.Excessive(), nullptr);
   Hold(&third_, kMiB);
+  EXPECT_EQ(budget_.Excessive(), &second_);
+}
+
+TEST_F(ClientBudgetTest, LetsOneClientHaveAReplyBeyondTheHardLimit) {
+  for (Account* const account : {&first_, &second_}) {
+    budget_.Excuse(*account, 90 * kMiB);
+    Hold(account, 90 * kMiB);
+    EXPECT_EQ(budget_.Excessive(), account == &first_ ? nullptr : &second_);
+  }
+  Hold(&first_, 0);
   EXPECT_EQ(budget_.Excessive(), &second_);
 }
 

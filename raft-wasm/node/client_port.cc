@@ -8,8 +8,11 @@
 #include <algorithm>
 #include <chrono>
 #include <cstring>
+#include <new>
 #include <optional>
 #include <utility>
+
+#include "raft-wasm/redis/memory.h"
 
 namespace raftd {
 namespace {
@@ -29,6 +32,24 @@ constexpr uint64_t kPatienceMs = 5000;
 constexpr rlim_t kOtherDescriptors = 384;
 
 constexpr std::string_view kTooManyClients = "-ERR max number of clients reached\r\n";
+constexpr std::string_view kNoGap =
+    "TRYAGAIN nothing was executed: this node has no memory for so long a reply now; retry, or ask "
+    "for less";
+// The heap is trusted to have room for a reply of this size.
+constexpr size_t kShortReply = 1 << 20;
+
+// At most `wanted`. A reply that grows needs its old and its new buffer at once.
+size_t LongestPossibleReply(size_t wanted) {
+  const auto take = [](size_t bytes) {
+    return std::unique_ptr<void, void (*)(void*)>(operator new(bytes, std::nothrow),
+                                                  operator delete);
+  };
+  for (; wanted > kShortReply; wanted -= wanted / 4) {
+    const auto grown = take(wanted + wanted / 2);
+    if (grown != nullptr && take(wanted) != nullptr) break;
+  }
+  return wanted;
+}
 
 // How many of the wanted clients there can be: a node that cannot open its files has to end.
 uint64_t LimitClients(uint64_t wanted) {
@@ -236,10 +257,26 @@ void ClientPort::Begin(Client* client, Action action) {
 
 bool ClientPort::Read(Client* client) {
   const size_t room = budget_.Room(*client);
-  redis::Result result = database_->Read(WallClockMs(), client->read, room);
-  if (result.reply.empty() && result.rest_size > 0) {
+  const auto is_left_out = [](const redis::Result& result) {
+    return result.reply.empty() && result.rest_size > 0;
+  };
+  // A heap that is nearly as large as it can get may have no gap for a long reply.
+  const bool is_tight = kHasSmallAddressSpace && room > kShortReply && context_->max_memory != 0 &&
+                        redis::UsedMemory() > context_->max_memory;
+  redis::Result result =
+      database_->Read(WallClockMs(), client->read, is_tight ? kShortReply : room);
+  if (is_tight && is_left_out(result)) {
+    result =
+        database_->Read(WallClockMs(), client->read,
+                        LongestPossibleReply(std::min(room, context_->max_single_reply_bytes)));
+  }
+  if (is_left_out(result) && room == SIZE_MAX) {
+    result = {};
+    result.error = kNoGap;
+  } else if (is_left_out(result)) {
     // The size of the reply is unknown. Doubling keeps the attempts few.
-    budget_.Wait(client, std::max(2 * room, ClientBudget::kAllowance));
+    budget_.Wait(client,
+                 std::max(room + std::min(room, SIZE_MAX - room), ClientBudget::kAllowance));
     return false;
   }
   ++reads_;
@@ -269,6 +306,7 @@ void ClientPort::Answer(uint64_t ticket, redis::Result result) {
   Client* const client = Settle(ticket, &reads);
   if (client == nullptr) return;
   if (reads) std::string().swap(client->read);
+  budget_.Excuse(*client, result.reply.size());
   client->connection->Complete(ticket, std::move(result));
   CountAndLimit(client);
 }

@@ -482,11 +482,12 @@ void Connection::Deliver() {
 void Connection::Release() {
   for (; !slots_.empty() && slots_.front().complete; slots_.pop_front()) {
     held_bytes_ -= slots_.front().reply.size();
-    Emit(std::move(slots_.front().reply));
+    // The queue keeps its items for a while.
+    Emit(std::string(std::move(slots_.front().reply)));
   }
 }
 
-void Connection::Emit(std::string reply) {
+void Connection::Emit(std::string&& reply) {
   std::string& last = later_output_.empty() ? output_ : later_output_.back();
   if (!output_.empty() &&
       (!later_output_.empty() || last.size() + reply.size() > kMaxJoinedBytes)) {

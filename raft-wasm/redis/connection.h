@@ -218,7 +218,7 @@ class Connection {
   // Puts what was answered here in its place among the replies.
   void Deliver();
   // Adds to the output.
-  void Emit(std::string reply);
+  void Emit(std::string&& reply);
   size_t unsent_bytes() const { return output().size() + later_bytes_; }
   // Hands out the replies whose turn it is.
   void Release();

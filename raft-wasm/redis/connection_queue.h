@@ -3,6 +3,7 @@
 #ifndef RAFT_WASM_REDIS_CONNECTION_QUEUE_H_
 #define RAFT_WASM_REDIS_CONNECTION_QUEUE_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <iterator>
 #include <vector>
@@ -19,10 +20,13 @@ class Queue {
   Item& front() { return items_[first_]; }
   Item& back() { return items_.back(); }
 
-  Item& emplace_back() { return items_.emplace_back(); }
+  Item& emplace_back() {
+    if (items_.size() == kKeptItems) items_.reserve(kBatchItems);
+    return items_.emplace_back();
+  }
   void pop_front() {
     // Moving the rest forward only when at least as much was taken keeps the cost linear.
-    if (++first_ < size()) return;
+    if (++first_ < items_.size() && first_ < std::max(size(), kBatchItems)) return;
     items_.erase(items_.begin(), begin());
     first_ = 0;
     if (items_.capacity() <= 4 * items_.size() + kKeptItems) return;
@@ -32,7 +36,9 @@ class Queue {
   }
 
  private:
-  static constexpr size_t kKeptItems = 2;
+  static constexpr size_t kKeptItems = 1;
+  // A short pipeline takes one allocation.
+  static constexpr size_t kBatchItems = 16;
 
   std::vector<Item> items_;
   size_t first_ = 0;

@@ -283,7 +283,10 @@ bool Database::ExecuteCommand(Call* call, const Replies& replies) {
     keys_.MakeRoom(*bytes, memory_limit_ != 0 ? memory_limit_ : max_memory_);
   }
   const size_t size_before = replies.text == nullptr ? 0 : replies.text->size();
-  size_t limit = writes ? replies.limit_for_writes : replies.limit;
+  // Where memory is tight, only one write of a transaction may pass the ordinary limit: a reply
+  // that grows step by step takes more than twice its size.
+  const bool is_full = size_before > replies.limit && replies.limit < kMaxReplySize;
+  size_t limit = writes && !is_full ? replies.limit_for_writes : replies.limit;
   if (limit > kMaxReplySize && LeavesStrings(*command)) limit = kMaxReplySize;
   if (replies.excess == Replies::Excess::kReplaceStrings) {
     writer.set_limit_for_strings(limit);

@@ -37,7 +37,7 @@ std::optional<int64_t> ParseNumber(std::string_view text) {
   return value;
 }
 
-// Unlike reserve, this never doubles the capacity, and can lower it.
+// Unlike reserve, this never doubles the capacity.
 void SetCapacity(size_t capacity, std::string* text) {
   std::string grown;
   grown.reserve(capacity);
@@ -188,8 +188,7 @@ void RequestParser::Consume(size_t count) {
   if (position_ >= buffer_.size() - position_) {
     buffer_.erase(0, position_);
     position_ = 0;
-    if (buffer_.capacity() > std::max(kKeptCapacity, 4 * buffer_.size()))
-      SetCapacity(buffer_.size(), &buffer_);
+    if (buffer_.empty() && buffer_.capacity() > kKeptCapacity) std::string().swap(buffer_);
   }
 }
 
@@ -267,9 +266,20 @@ RequestParser::Outcome RequestParser::NextArray(Arguments* request) {
       if (!authenticated_ && static_cast<size_t>(*size) > kMaxUnauthenticatedBulkSize) {
         return Fail("Protocol error: unauthenticated bulk length");
       }
-      bulk_missing_ = static_cast<size_t>(*size);
-      request_size_ += *bulk_missing_;
-      Consume(end + kLineEnd.size());
+      const auto length = static_cast<size_t>(*size);
+      const size_t start = end + kLineEnd.size();
+      request_size_ += length;
+      // Most arguments have arrived whole.
+      if (IsKept() && Rest().size() > start + length &&
+          Rest().substr(start + length).starts_with(kLineEnd)) {
+        arguments_.emplace_back(Rest().data() + start, length);
+        stored_bytes_ += length;
+        Consume(start + length + kLineEnd.size());
+        --missing_arguments_;
+        continue;
+      }
+      bulk_missing_ = length;
+      Consume(start);
     }
     // Nothing is kept of a request that is too large.
     const bool is_kept = IsKept();
