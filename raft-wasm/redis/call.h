@@ -37,6 +37,15 @@ inline constexpr std::string_view kOutOfMemory =
 inline constexpr std::string_view kTooLong =
     "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
 
+// Bounds the replies of one entry that hold data which it removes. Such a reply cannot be left out,
+// so the command fails instead, and the bounds are the same on all nodes.
+struct Removals {
+  uint64_t most_at_once = 0;
+  // No further command may remove and return anything once `bytes` is above this.
+  uint64_t enough = 0;
+  uint64_t bytes = 0;
+};
+
 struct Call {
   // The command's name and its arguments.
   std::span<const std::string_view> arguments;
@@ -51,9 +60,8 @@ struct Call {
   uint64_t random = 0;
   // The node's memory limit, for CONFIG GET.
   uint64_t max_memory = 0;
-  // A pop whose reply would be longer is refused, as its elements would be lost; 0: no limit. It is
-  // the same on all nodes.
-  uint64_t max_popped_bytes = 0;
+  // Null: there are no bounds.
+  Removals* removals = nullptr;
   // What WATCH found.
   std::vector<WatchedKey>* watched = nullptr;
 
@@ -81,6 +89,9 @@ struct Call {
 
   // Whether the argument names the only database, 0. If not, the error has been answered.
   bool IsDatabase(size_t i) const;
+  // Whether the command may remove so many bytes and return them. If not, the error has been
+  // answered.
+  bool MayTake(uint64_t bytes) const;
 
   const Keyspace::Entry* Find(std::string_view key) const { return keys->Find(key, now_ms); }
   // Finds the value of a key that has to be of this type: std::string, Fields or List. *value is

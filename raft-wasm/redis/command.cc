@@ -212,6 +212,23 @@ bool Call::IsDatabase(size_t i) const {
   return *number == 0;
 }
 
+bool Call::MayTake(uint64_t bytes) const {
+  if (removals == nullptr) return true;
+  if (bytes > removals->most_at_once) {
+    reply->Error("ERR nothing was removed, as the reply would be longer than " +
+                 std::to_string(removals->most_at_once) +
+                 " bytes: ask for fewer elements at a time");
+    return false;
+  }
+  if (removals->bytes > removals->enough) {
+    reply->Error("ERR nothing was removed or changed, as the transaction has returned more than " +
+                 std::to_string(removals->enough) + " removed bytes: send this command again");
+    return false;
+  }
+  removals->bytes += bytes;
+  return true;
+}
+
 std::string WrongArity(std::string_view command) {
   return "ERR wrong number of arguments for '" + std::string(command) + "' command";
 }
@@ -228,6 +245,11 @@ bool MayGrow(const Command& command) {
                                           "renamenx", "rpop",    "unlink"};
   return command.kind == CommandKind::kWrite &&
          std::find(std::begin(kOthers), std::end(kOthers), command.name) == std::end(kOthers);
+}
+
+bool ReturnsWhatItRemoves(const Command& command) {
+  constexpr std::string_view kNames[] = {"getdel", "getset", "lpop", "rpop", "set"};
+  return std::find(std::begin(kNames), std::end(kNames), command.name) != std::end(kNames);
 }
 
 bool LeavesStrings(const Command& command) {

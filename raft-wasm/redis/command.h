@@ -64,6 +64,8 @@ std::string UnknownSubcommand(std::string_view command, std::string_view subcomm
 bool MayGrow(const Command& command);
 // Whether FLUSHALL or FLUSHDB takes these arguments.
 bool IsValidFlush(std::span<const std::string_view> arguments);
+// Whether its reply may hold data that it removes. Such a command calls Call::MayTake.
+bool ReturnsWhatItRemoves(const Command& command);
 // Whether the strings in its reply are still there after it.
 bool LeavesStrings(const Command& command);
 

@@ -22,6 +22,8 @@ constexpr size_t kMinFreed = 1000;
 constexpr uint64_t kTidiedBytes = 1 << 20;
 // Reads that wait while the client takes the replies to those before them take no memory.
 constexpr size_t kEnoughReplyBytes = 1 << 20;
+// Further errors beyond the limit for replies are brief. A million of them would fill the memory.
+constexpr size_t kMostFullErrors = 100;
 
 constexpr std::string_view kDiscarded =
     "OUTDATED The command was executed, but its reply has been discarded";
@@ -30,6 +32,10 @@ constexpr std::string_view kDiscarded =
 uint64_t MostRemovedBytes(uint64_t limit) {
   return std::max<uint64_t>(limit / 2, kMaxStringSize + 1024);
 }
+
+// The same for all but the last of such replies in a transaction. It is less, since a reply that
+// grows step by step takes more than twice its size.
+uint64_t EnoughRemovedBytes(uint64_t limit) { return std::max<uint64_t>(limit / 8, 16 << 20); }
 
 }  // namespace
 
@@ -242,9 +248,8 @@ void Database::Execute(uint64_t index, uint64_t now_ms, Replies* replies) {
   call.watched = replies->watched;
   // A session stores its replies, so they must be the same on all nodes.
   call.max_memory = header.session == 0 ? max_memory_ : 0;
-  // A transaction must not lose one of its commands.
-  if (memory_limit_ != 0 && !header.transaction)
-    call.max_popped_bytes = MostRemovedBytes(memory_limit_);
+  Removals removals = {MostRemovedBytes(memory_limit_), EnoughRemovedBytes(memory_limit_)};
+  if (memory_limit_ != 0) call.removals = &removals;
   const bool may_stop = index == 0 && !header.transaction;
   for (size_t i = 0; request_.size() > 0; ++i) {
     replies->rest = request_.rest();
@@ -252,8 +257,12 @@ void Database::Execute(uint64_t index, uint64_t now_ms, Replies* replies) {
     if (may_stop && replies->text->size() >= kEnoughReplyBytes) return;
     call.arguments = request_.Take();
     call.random = index != 0 ? Mix(index, i) : Mix(now_ms, ++reads_);
-    const bool is_whole = ExecuteCommand(&call, *replies);
-    if (!is_whole && replies->excess == Replies::Excess::kDefer) return;
+    const bool is_whole = ExecuteCommand(&call, replies);
+    // Short replies are never cut, but a transaction may have very many.
+    if (replies->excess == Replies::Excess::kDefer &&
+        (!is_whole || (header.transaction && replies->text->size() > replies->limit))) {
+      return;
+    }
     const bool drops = replies->excess == Replies::Excess::kDropAll && replies->text != nullptr &&
                        (!is_whole || replies->text->size() > replies->limit);
     if (drops) replies->text = nullptr;
@@ -262,8 +271,19 @@ void Database::Execute(uint64_t index, uint64_t now_ms, Replies* replies) {
   replies->rest_size = 0;
 }
 
-bool Database::ExecuteCommand(Call* call, const Replies& replies) {
-  ReplyWriter writer(request_.header().protocol, replies.text);
+size_t Database::LimitForWrite(const Command& command, const Replies& replies) const {
+  if (replies.text == nullptr || replies.excess == Replies::Excess::kDropAll) return replies.limit;
+  // Under a memory limit, the command itself keeps to a bound.
+  if (ReturnsWhatItRemoves(command))
+    return memory_limit_ != 0 ? ReplyWriter::kNoLimit : replies.limit_for_writes;
+  // Where memory is tight, only one other write of a transaction may pass the ordinary limit.
+  if (replies.limit < kMaxReplySize && replies.text->size() > replies.limit) return replies.limit;
+  return std::min(replies.limit_for_writes,
+                  LeavesStrings(command) ? kMaxReplySize : ReplyWriter::kNoLimit);
+}
+
+bool Database::ExecuteCommand(Call* call, Replies* replies) {
+  ReplyWriter writer(request_.header().protocol, replies->text);
   const std::string_view name = (*call)[0];
   const Command* const command = FindCommand(name);
   const bool writes = command != nullptr && command->kind == CommandKind::kWrite;
@@ -273,7 +293,7 @@ bool Database::ExecuteCommand(Call* call, const Replies& replies) {
     return true;
   }
   // A command that only reads is in the log for the sake of its reply.
-  if (replies.text == nullptr && !writes) return true;
+  if (replies->text == nullptr && !writes) return true;
   if (writes && keys_.MayHoldMore()) {
     std::optional<uint64_t> bytes = MostAdded(*command, call->arguments);
     if (!bytes.has_value()) {
@@ -282,13 +302,9 @@ bool Database::ExecuteCommand(Call* call, const Replies& replies) {
     }
     keys_.MakeRoom(*bytes, memory_limit_ != 0 ? memory_limit_ : max_memory_);
   }
-  const size_t size_before = replies.text == nullptr ? 0 : replies.text->size();
-  // Where memory is tight, only one write of a transaction may pass the ordinary limit: a reply
-  // that grows step by step takes more than twice its size.
-  const bool is_full = size_before > replies.limit && replies.limit < kMaxReplySize;
-  size_t limit = writes && !is_full ? replies.limit_for_writes : replies.limit;
-  if (limit > kMaxReplySize && LeavesStrings(*command)) limit = kMaxReplySize;
-  if (replies.excess == Replies::Excess::kReplaceStrings) {
+  const size_t size_before = replies->text == nullptr ? 0 : replies->text->size();
+  const size_t limit = writes ? LimitForWrite(*command, *replies) : replies->limit;
+  if (replies->excess == Replies::Excess::kReplaceStrings) {
     writer.set_limit_for_strings(limit);
   } else {
     writer.set_limit(limit);
@@ -296,18 +312,32 @@ bool Database::ExecuteCommand(Call* call, const Replies& replies) {
   call->reply = &writer;
   command->execute(*call);
   call->reply = nullptr;
-  if (!writer.is_cut()) return true;
-  replies.text->resize(size_before);
-  // Without exceptions, shrink_to_fit does nothing in libstdc++.
-  if (size_before < kEnoughReplyBytes && replies.text->capacity() > 2 * size_before) {
-    std::string(*replies.text).swap(*replies.text);
+  const bool is_excess_error = replies->excess == Replies::Excess::kReplace &&
+                               size_before > replies->limit &&
+                               (writer.is_cut() || (*replies->text)[size_before] == '-');
+  const bool is_brief = is_excess_error && ++replies->excess_errors > kMostFullErrors;
+  if (!writer.is_cut()) {
+    if (!is_brief) return true;
+    // Only the kind of the error is left.
+    replies->text->resize(replies->text->find_first_of(" \r", size_before));
+    replies->text->append("\r\n");
+    return true;
   }
-  if (replies.excess == Replies::Excess::kDefer) return false;
-  const bool says_executed = writes && replies.excess != Replies::Excess::kReplaceStrings;
+  replies->text->resize(size_before);
+  // Without exceptions, shrink_to_fit does nothing in libstdc++.
+  if (size_before < kEnoughReplyBytes && replies->text->capacity() > 2 * size_before) {
+    std::string(*replies->text).swap(*replies->text);
+  }
+  if (replies->excess == Replies::Excess::kDefer) return false;
+  if (is_brief) {
+    AppendError(writes ? "ERR executed; reply left out" : "ERR reply left out", replies->text);
+    return false;
+  }
+  const bool says_executed = writes && replies->excess != Replies::Excess::kReplaceStrings;
   AppendError(std::string(says_executed ? "ERR the command was executed, but its" : "ERR the") +
                   " reply is left out, as replies have at most " + std::to_string(limit) +
                   " bytes together: ask for less at a time",
-              replies.text);
+              replies->text);
   return false;
 }
 

@@ -21,6 +21,7 @@
 #include "raft-storage/snapshot_file.h"
 #include "raft-storage/state_saver.h"
 #include "raft-wasm/redis/call.h"
+#include "raft-wasm/redis/command.h"
 #include "raft-wasm/redis/keyspace.h"
 #include "raft-wasm/redis/memory_limits.h"
 #include "raft-wasm/redis/request.h"
@@ -74,7 +75,8 @@ class Database {
   void set_node_data(std::string data) { node_data_ = std::move(data); }
 
   // The node's own limit, which CONFIG GET reports. The reply to a write may take half of it, or
-  // one string if that is more. It is not a part of the state.
+  // one string if that is more. It is not a part of the state. Under memory_limit(), it never cuts
+  // a reply with removed data.
   void set_max_memory(uint64_t bytes) { max_memory_ = bytes; }
 
   // Bounds the reply to one read or entry: a command that only reads gets an error in place of a
@@ -141,6 +143,8 @@ class Database {
       kDefer,
     } excess = Excess::kReplace;
     bool was_cut = false;
+    // How many errors begin beyond `limit`.
+    size_t excess_errors = 0;
     // The commands that were left for later, and how many they are.
     std::string_view rest = {};
     size_t rest_size = 0;
@@ -157,7 +161,9 @@ class Database {
   // Executes the commands of request_; `index` is 0 for a read.
   void Execute(uint64_t index, uint64_t now_ms, Replies* replies);
   // Executes one of them. False if its reply was cut.
-  bool ExecuteCommand(Call* call, const Replies& replies);
+  bool ExecuteCommand(Call* call, Replies* replies);
+  // The limit for all replies so far, including the one to this write.
+  size_t LimitForWrite(const Command& command, const Replies& replies) const;
   // Executes request_ within its session. `result` is null if nobody will read it.
   void ExecuteInSession(uint64_t index, Result* result);
   // Answers a command that the session has executed before.

@@ -95,6 +95,7 @@ void HGetAll(const Call& call) {
   if (fields == nullptr) return call.reply->Map(0);
   call.reply->Map(fields->size());
   for (const auto& [field, value] : *fields) {
+    if (call.reply->is_cut()) return;
     call.reply->BulkString(field.text);
     call.reply->BulkString(value.text);
   }
@@ -105,7 +106,10 @@ void HKeys(const Call& call) {
   if (!call.Get(call[1], &fields)) return;
   if (fields == nullptr) return call.reply->Array(0);
   call.reply->Array(fields->size());
-  for (const auto& [field, value] : *fields) call.reply->BulkString(field.text);
+  for (const auto& [field, value] : *fields) {
+    if (call.reply->is_cut()) return;
+    call.reply->BulkString(field.text);
+  }
 }
 
 void HVals(const Call& call) {
@@ -113,7 +117,10 @@ void HVals(const Call& call) {
   if (!call.Get(call[1], &fields)) return;
   if (fields == nullptr) return call.reply->Array(0);
   call.reply->Array(fields->size());
-  for (const auto& [field, value] : *fields) call.reply->BulkString(value.text);
+  for (const auto& [field, value] : *fields) {
+    if (call.reply->is_cut()) return;
+    call.reply->BulkString(value.text);
+  }
 }
 
 void SetField(const Call& call, std::string_view value) {

@@ -65,14 +65,10 @@ void Pop(const Call& call, bool left) {
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr) return counted ? call.reply->NullArray() : call.reply->Null();
   const size_t taken = std::min<uint64_t>(static_cast<uint64_t>(count), list->size());
-  if (taken > 1) {
+  if (taken > 0) {
     const uint64_t bytes = MostReplyBytes(*list, left, taken);
-    if (call.max_popped_bytes != 0 && bytes > call.max_popped_bytes) {
-      return call.reply->Error("ERR nothing was removed, as the reply would be longer than " +
-                               std::to_string(call.max_popped_bytes) +
-                               " bytes: ask for fewer elements at a time");
-    }
-    call.reply->Expect(bytes);
+    if (!call.MayTake(bytes)) return;
+    if (taken > 1) call.reply->Expect(bytes);
   }
   if (counted) call.reply->Array(taken);
   if (taken == 0) return;
@@ -118,7 +114,9 @@ void LRange(const Call& call) {
   const Range range = Clip(*first, *last, list->size());
   call.reply->Array(range.end - range.begin);
   auto element = ElementAt(*list, range.begin);
-  for (size_t i = range.begin; i < range.end; ++i) call.reply->BulkString((element++)->text);
+  for (size_t i = range.begin; i < range.end && !call.reply->is_cut(); ++i) {
+    call.reply->BulkString((element++)->text);
+  }
 }
 
 void LTrim(const Call& call) {

@@ -411,7 +411,58 @@ TEST(ReplyLimit, APopThatIsTooLongToAnswerRemovesNothing) {
   EXPECT_TRUE(node.Run({"LPOP", "l", "70"}).starts_with("-ERR nothing was removed"));
   EXPECT_GT(node.Run({"LPOP", "l", "2"}).size(), 2 * kMiB);
   const std::string reply = node.Exec({{"LPOP", "l", "70"}, {"LLEN", "l"}});
-  EXPECT_TRUE(reply.starts_with("*2\r\n-ERR the command was executed")) << reply.substr(0, 100);
+  EXPECT_TRUE(reply.starts_with("*2\r\n-ERR nothing was removed")) << reply.substr(0, 100);
+  EXPECT_TRUE(reply.ends_with("\r\n:68\r\n"));
+}
+
+TEST(ReplyLimit, ATransactionReturnsAllThatItRemoves) {
+  const std::string value(4 * kMiB, '#');
+  for (const Arguments& form :
+       Commands{{"GETDEL"}, {"GETSET", ""}, {"SET", "", "GET"}, {"LPOP"}, {"RPOP", "2"}}) {
+    SCOPED_TRACE(form[0]);
+    Proposer node;
+    Database follower(0);
+    node.database.set_max_memory(100 * kMiB);
+    node.database.set_max_reply_bytes(kMiB);
+    const auto apply = [&](const std::string& entry) {
+      std::string reply = node.Apply(entry);
+      node.ApplyTo(&follower, entry);
+      return reply;
+    };
+    apply(EncodeMemoryLimits({{1, 100 * kMiB}}));
+    Commands removing;
+    for (const char* const key : {"a", "b", "c", "d", "e", "f", "g"}) {
+      apply(node.Encode({{form[0].ends_with("POP") ? "RPUSH" : "SET", key, value}}));
+      removing.push_back(form);
+      removing.back().insert(removing.back().begin() + 1, key);
+    }
+    const std::string reply = apply(node.Encode(removing));
+    const uint64_t left = node.database.used_bytes() / value.size();
+    EXPECT_GE(left, 2u);
+    EXPECT_LE(left, 3u);
+    EXPECT_EQ(reply.size() / value.size(), removing.size() - left);
+    EXPECT_NE(reply.find("-ERR nothing was removed"), std::string::npos);
+    EXPECT_EQ(follower.used_bytes(), node.database.used_bytes());
+  }
+}
+
+TEST(ReplyLimit, TheErrorsOfALongTransactionTakeLittleMoreThanItsCommands) {
+  Proposer node;
+  node.Exec({{"SET", "a", std::string(100, 'x')}, {"RPUSH", "l", "1"}});
+  node.database.set_max_reply_bytes(10'000);
+  for (const auto& [command, last] : std::vector<std::pair<Arguments, std::string>>{
+           {{"GET", "a"}, "\n-ERR reply left out\r\n"},
+           {{"GETEX", "a"}, "\n-ERR executed; reply left out\r\n"},
+           {{"GET", "l"}, "\n-WRONGTYPE\r\n"}}) {
+    const std::string entry = node.Encode(Commands(10'000, command));
+    const std::string reply = node.Apply(entry);
+    EXPECT_LT(reply.size(), 4 * entry.size());
+    EXPECT_TRUE(reply.ends_with(last)) << last;
+  }
+  // Short replies need room too.
+  const std::string reads = node.Encode(Commands(100, {"GET", "l"}));
+  EXPECT_EQ(node.database.Read(0, reads, 1000).rest, reads);
+  EXPECT_EQ(node.database.Read(0, reads, 9000).rest, "");
 }
 
 }  // namespace

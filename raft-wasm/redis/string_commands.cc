@@ -71,6 +71,16 @@ void Get(const Call& call) {
   if (call.Get(call[1], &value)) call.ReplyWith(value);
 }
 
+// Answers with the string, or null, that the command is about to remove or replace. False if it
+// must not, which has been answered.
+bool ReturnOldValue(const Call& call) {
+  const std::string* value;
+  if (!call.Get(call[1], &value)) return false;
+  if (value != nullptr && !call.MayTake(value->size())) return false;
+  call.ReplyWith(value);
+  return true;
+}
+
 void Set(const Call& call) {
   bool if_absent = false;
   bool if_present = false;
@@ -90,9 +100,7 @@ void Set(const Call& call) {
   if (!expiry.Evaluate(call, "set")) return;
   uint64_t expires_ms = expiry.expires_ms();
   if (if_absent || if_present || get || expiry.has_other()) {
-    const std::string* value = nullptr;
-    if (get && !call.Get(call[1], &value)) return;
-    if (get) call.ReplyWith(value);
+    if (get && !ReturnOldValue(call)) return;
     const Keyspace::Entry* const present = call.Find(call[1]);
     if (present == nullptr ? if_present : if_absent) {
       if (!get) call.reply->Null();
@@ -125,17 +133,12 @@ void SetEx(const Call& call) { SetWithExpiry(call, "EX", "setex"); }
 void PSetEx(const Call& call) { SetWithExpiry(call, "PX", "psetex"); }
 
 void GetSet(const Call& call) {
-  const std::string* value;
-  if (!call.Get(call[1], &value)) return;
-  call.ReplyWith(value);
-  call.Set(call[1], std::string(call[2]));
+  if (ReturnOldValue(call)) call.Set(call[1], std::string(call[2]));
 }
 
 void GetDel(const Call& call) {
-  const std::string* value;
-  if (!call.Get(call[1], &value)) return;
-  call.ReplyWith(value);
-  if (value != nullptr) call.keys->Remove(call.Find(call[1]));
+  if (!ReturnOldValue(call)) return;
+  if (const Keyspace::Entry* const entry = call.Find(call[1])) call.keys->Remove(entry);
 }
 
 void GetEx(const Call& call) {
