@@ -22,7 +22,6 @@ const build = join(import.meta.dirname, '../build');
 const scratch = mkdtempSync(join(tmpdir(), 'raftd-overload-'));
 after(() => rmSync(scratch, { recursive: true, force: true, maxRetries: 5 }));
 process.env['BACKTAB_DISKS'] = scratch;
-setFlagsFromString(`--wasm-max-mem-pages=${(256 * MiB) / 65_536}`);
 
 /** A running node. */
 interface Running {
@@ -66,11 +65,12 @@ const native: Platform = {
   },
 };
 
-const webAssembly: Platform = {
+const webAssembly = (addressSpace: number): Platform => ({
   name: 'in WebAssembly',
   maxMemory: 128 * MiB,
   largestRequest: 8 * MiB,
   prepare(cluster, args) {
+    setFlagsFromString(`--wasm-max-mem-pages=${addressSpace / 65_536}`);
     const peers = [1, 2, 3].map((id) => `${id}=${cluster}${id}:7000`).join();
     return Promise.resolve(async (id) => {
       const node = spawn({
@@ -83,7 +83,7 @@ const webAssembly: Platform = {
       return { port, ended: node.exited, kill: () => node.kill() };
     });
   },
-};
+});
 
 let clusters = 0;
 
@@ -309,7 +309,7 @@ const loads: Record<string, (nodes: Nodes, platform: Platform) => Promise<void>>
   },
 };
 
-for (const platform of [native, webAssembly]) {
+for (const platform of [native, webAssembly(256 * MiB)]) {
   test(`a full cluster survives its clients ${platform.name}`, async (context) => {
     const nodes = await Nodes.start(context, platform, [1, 2, 3]);
     const hasLimit = async (): Promise<boolean> => (await nodes.field(0, 'raft_maxmemory')) > 0;
@@ -340,5 +340,29 @@ for (const platform of [native, webAssembly]) {
     assert.equal(await nodes.field(0, 'raft_maxmemory'), 0);
     await nodes.add([3]);
     await until(async () => (await nodes.field(2, 'raft_maxmemory')) === platform.maxMemory);
+  });
+}
+
+for (const platform of [native, webAssembly(4096 * MiB)]) {
+  test(`values that fit the limit can be written and read ${platform.name}`, async (context) => {
+    const nodes = await Nodes.start(context, platform, [1, 2, 3]);
+    const half = 'x'.repeat(28_000_000);
+    const writer = nodes.client(0);
+    assert.equal(await writer.ask('SET', 'whole', half), 'OK');
+    assert.equal(await writer.ask('APPEND', 'whole', half), 2 * half.length);
+    assert.ok((await nodes.ask(1, 'GET', 'whole')) === half + half);
+    // Behind a write, a read goes through the log.
+    const reader = nodes.client(2);
+    const replies = await Promise.all([reader.ask('DEL', 'nothing'), reader.ask('GET', 'whole')]);
+    assert.ok(replies[1] === half + half);
+    assert.match(String(await reader.ask('MGET', 'whole', 'whole')), /reply is left out/);
+
+    assert.equal(await writer.ask('FLUSHALL'), 'OK');
+    const queued = [reader.ask('MULTI'), ...times(5, (i) => reader.ask('SET', i, value))];
+    const [results] = await Promise.all([reader.ask('EXEC'), ...queued]);
+    assert.deepEqual(
+      results,
+      times(5, () => 'OK'),
+    );
   });
 }

@@ -19,15 +19,13 @@ uint64_t Left(uint64_t limit, uint64_t used) { return limit - std::min(limit, us
 
 }  // namespace
 
-ClientLimits ClientLimits::For(uint64_t max_memory) {
-  // WebAssembly is to get by with twice max-memory. When every node takes one of the largest
-  // requests at once, the leader holds about ten copies of that size.
+ClientLimits ClientLimits::For(uint64_t max_memory, bool is_tight) {
   const uint64_t memory = max_memory == 0 ? uint64_t{1} << 60 : max_memory;
-  const uint64_t request = std::max(memory / (kHasSmallAddressSpace ? 16 : 2), 8 * kMiB);
+  const uint64_t request = std::max(memory / (is_tight ? 16 : 2), 8 * kMiB);
   const uint64_t reply =
-      kHasSmallAddressSpace ? std::max(memory / 8, 16 * kMiB) : std::max(memory / 2, 32 * kMiB);
+      is_tight ? std::max(memory / 8, 16 * kMiB) : std::max(memory / 2, 32 * kMiB);
   ClientLimits limits;
-  limits.budget = std::max(memory / (kHasSmallAddressSpace ? 8 : 4), 8 * kMiB);
+  limits.budget = std::max(memory / (is_tight ? 8 : 4), 8 * kMiB);
   limits.hard_limit = limits.budget + limits.budget / 2 + reply;
   limits.request = static_cast<size_t>(std::min<uint64_t>(request, redis::kMaxEntryBytes));
   limits.reply = static_cast<size_t>(std::min<uint64_t>(reply, redis::kMaxReplySize));

@@ -23,7 +23,8 @@ inline constexpr bool kHasSmallAddressSpace = sizeof(void*) == 4;
 
 // What follows from a node's max-memory, in bytes.
 struct ClientLimits {
-  static ClientLimits For(uint64_t max_memory);
+  // `is_tight`: the heap may be unable to grow beyond twice max-memory.
+  static ClientLimits For(uint64_t max_memory, bool is_tight);
 
   uint64_t budget = 0;
   uint64_t hard_limit = 0;
@@ -73,8 +74,8 @@ class ClientBudget {
 
   // An account has to be updated to no usage before it is destroyed, and must not wait then.
   void Update(Account* account, const Usage& usage);
-  // To be called before the update for a write's reply. One reply at a time that is above the limit
-  // for replies does not count towards the hard limit: it has data that is gone from the state.
+  // To be called before the update for a reply. One reply at a time that is above the limit for
+  // replies does not count towards the hard limit: its data could not be had otherwise.
   void Excuse(const Account& account, size_t reply_bytes);
   // The client has sent or read this many bytes.
   void Transferred(Account* account, size_t bytes);

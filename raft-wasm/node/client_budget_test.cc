@@ -32,7 +32,7 @@ class ClientBudgetTest : public testing::Test {
 
 TEST(ClientLimits, KeepTheDocumentedSizesByDefault) {
   for (const uint64_t max_memory : {uint64_t{0}, uint64_t{2} << 30}) {
-    const ClientLimits limits = ClientLimits::For(max_memory);
+    const ClientLimits limits = ClientLimits::For(max_memory, false);
     EXPECT_EQ(limits.request, 64 * kMiB);
     EXPECT_EQ(limits.reply, 256 * kMiB);
     EXPECT_GT(limits.hard_limit, 512 * kMiB);

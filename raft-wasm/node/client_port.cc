@@ -135,7 +135,8 @@ ClientPort::ClientPort(const Options& options, Descriptor listener, Poller* poll
       database_(database),
       logger_(logger),
       execute_(std::move(execute)),
-      budget_(ClientLimits::For(options.max_memory), kPatienceMs / options.tick_ms + 1) {}
+      budget_(ClientLimits::For(options.max_memory, kHasSmallAddressSpace),
+              kPatienceMs / options.tick_ms + 1) {}
 
 ClientPort::~ClientPort() = default;
 
@@ -281,6 +282,7 @@ bool ClientPort::Read(Client* client) {
   }
   ++reads_;
   std::string().swap(client->read);
+  budget_.Excuse(*client, result.reply.size());
   client->connection->Complete(std::exchange(client->due_read, 0), std::move(result));
   CountAndLimit(client);
   return true;

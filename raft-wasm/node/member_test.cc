@@ -538,7 +538,11 @@ TEST_F(MemberTest, PausesOfAllNodesDeposeNoLeader) {
   StartCluster(3);
   TestNode* const leader = Leader();
   for (int round = 0; round < 50; ++round) {
-    for (const auto& node : nodes_) Run(node.get(), 1'000'000);
+    // The first pause ends what the leader had heard, and the second would find no quorum.
+    for (const auto& node : nodes_) {
+      Run(node.get(), 1'000'000);
+      Run(node.get(), 1'000'000);
+    }
     ASSERT_EQ(Leader(), leader) << round;
     Write(leader, "a");
   }

@@ -61,6 +61,8 @@ Server::Server(const Options& options, raft::Logger* logger)
       limit_table_(&database_),
       admission_(options.max_memory, &database_, this) {
   database_.set_max_memory(options.max_memory);
+  database_.set_raise_reply_limit([this] { return LongestReply(); });
+  context_.on_large_entry = [this] { HasLargeHeap(); };
   LimitSizes();
 }
 
@@ -155,11 +157,34 @@ void Server::Tick(uint64_t ticks) {
 }
 
 void Server::LimitSizes() {
-  const ClientLimits own = ClientLimits::For(options_.max_memory);
+  const bool is_tight = !has_large_heap_.value_or(!kHasSmallAddressSpace);
   context_.max_entry_bytes =
-      std::min(own.request, ClientLimits::For(database_.memory_limit()).request);
-  context_.max_single_reply_bytes = own.reply;
-  database_.set_max_reply_bytes(own.reply);
+      std::min(ClientLimits::For(options_.max_memory, is_tight).request,
+               ClientLimits::For(database_.memory_limit(), is_tight).request);
+  context_.max_single_reply_bytes =
+      ClientLimits::For(options_.max_memory, kHasSmallAddressSpace).reply;
+  database_.set_max_reply_bytes(context_.max_single_reply_bytes);
+}
+
+bool Server::HasLargeHeap() {
+  if (!kHasSmallAddressSpace) return true;
+  const ClientLimits wide = ClientLimits::For(options_.max_memory, false);
+  const ClientLimits tight = ClientLimits::For(options_.max_memory, true);
+  if (wide.request == tight.request && wide.reply == tight.reply) return false;
+  if (!has_large_heap_.has_value()) {
+    // When every node takes one of the largest requests at once, the leader holds about ten copies.
+    const uint64_t requests = wide.request > tight.request ? uint64_t{10} * wide.request : 0;
+    has_large_heap_ = redis::CanUse(2 * options_.max_memory + requests + redis::kMaxReplySize);
+    LimitSizes();
+  }
+  return *has_large_heap_;
+}
+
+size_t Server::LongestReply() {
+  if (!HasLargeHeap()) return 0;
+  // Whatever is stored can be read: the size of the data includes more than a reply adds to it.
+  const uint64_t all = std::min<uint64_t>(database_.used_bytes(), redis::kMaxReplySize);
+  return std::max(ClientLimits::For(options_.max_memory, false).reply, static_cast<size_t>(all));
 }
 
 void Server::FreeExpired() {

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -65,6 +66,11 @@ class Server : private MemberClient, private AdmissionClient {
   void Tick(uint64_t ticks);
   // Bounds requests and replies by the memory of the node that has least.
   void LimitSizes();
+  // Whether WebAssembly can have the sizes of a native node. Finding that out makes the memory grow
+  // for good, though its pages stay untouched, so it waits for the first client that needs it.
+  bool HasLargeHeap();
+  // The limit for a read whose reply is above the ordinary one; 0: none higher.
+  size_t LongestReply();
   // Puts an entry without commands into the log if keys have expired. Their memory is freed when
   // entries are applied, and there are none while clients are refused.
   void FreeExpired();
@@ -93,6 +99,7 @@ class Server : private MemberClient, private AdmissionClient {
   // Null if nobody may look.
   std::unique_ptr<HttpPort> http_;
   std::unique_ptr<Member> member_;
+  std::optional<bool> has_large_heap_;
   // Whether the next round has something to do without waiting.
   bool busy_ = false;
   uint64_t ticks_ = 0;

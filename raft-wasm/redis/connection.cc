@@ -77,6 +77,7 @@ Connection::Connection(ConnectionContext* context, SocketInfo socket)
       input_(context->max_entry_bytes),
       authenticated_(context->password.empty()) {
   context_->connections.emplace(id_, this);
+  input_.set_raise_limit([context] { return context->RaiseEntryLimit(); });
 }
 
 Connection::~Connection() { context_->connections.erase(id_); }
@@ -92,10 +93,12 @@ bool Connection::WantsInput() const {
 }
 
 size_t Connection::memory() const {
+  // What was reserved for a very long reply and not used has never been touched.
+  const size_t output =
+      output_.size() > context_->max_single_reply_bytes ? output_.size() : output_.capacity();
   return input_.memory() + request_bytes_ + transaction_.commands.capacity() + watched_bytes_ +
          name_.size() + library_name_.size() + library_version_.size() + unread_.size() +
-         slots_.size() * sizeof(Slot) + held_bytes_ + expected_bytes_ + output_.capacity() +
-         later_bytes_;
+         slots_.size() * sizeof(Slot) + held_bytes_ + expected_bytes_ + output + later_bytes_;
 }
 
 void Connection::DropRequest() {
@@ -315,7 +318,7 @@ void Connection::Enqueue(const Command& command) {
   transaction_.value_replies += RepliesWithValues(command, request_) ? 1 : 0;
   ++transaction_.size;
   transaction_.writes |= command.kind == CommandKind::kWrite;
-  if (transaction_.commands.size() > context_->max_entry_bytes) {
+  if (!context_->AllowsEntry(transaction_.commands.size())) {
     Free(&transaction_.commands);
     transaction_.broken = true;
     return RefuseSize();
@@ -393,7 +396,7 @@ RequestHeader Connection::Header(uint64_t time_ms) const {
 }
 
 Action Connection::Write(std::string data, bool amplifies, size_t expected_bytes) {
-  if (data.size() > context_->max_entry_bytes) {
+  if (!context_->AllowsEntry(data.size())) {
     RefuseSize();
     return {};
   }

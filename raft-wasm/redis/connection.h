@@ -20,6 +20,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
 #include <string>
@@ -47,6 +48,13 @@ struct ConnectionContext {
     expected_reply_bytes = std::max(expected_reply_bytes, possible);
   }
 
+  // The limit for a request that is above max_entry_bytes.
+  size_t RaiseEntryLimit() {
+    if (on_large_entry) on_large_entry();
+    return max_entry_bytes;
+  }
+  bool AllowsEntry(size_t bytes) { return bytes <= max_entry_bytes || bytes <= RaiseEntryLimit(); }
+
   // As the Database's.
   uint64_t origin = 0;
   // The last that was given out.
@@ -56,6 +64,8 @@ struct ConnectionContext {
   uint64_t commands = 0;
   // Larger requests and entries are refused.
   size_t max_entry_bytes = kMaxEntryBytes;
+  // Called before that, and may raise the limit.
+  std::function<void()> on_large_entry = {};
   // A client that has more than this to read while it waits for other replies is disconnected.
   size_t max_reply_bytes = size_t{512} << 20;
   // The limit for one reply, and for the keys that one client watches.

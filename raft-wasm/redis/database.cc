@@ -282,6 +282,17 @@ size_t Database::LimitForWrite(const Command& command, const Replies& replies) c
                   LeavesStrings(command) ? kMaxReplySize : ReplyWriter::kNoLimit);
 }
 
+bool Database::RaiseLimit(size_t kept, Replies* replies) const {
+  if (replies->excess != Replies::Excess::kReplace || !raise_reply_limit_) return false;
+  const size_t limit = std::min(raise_reply_limit_(), kMaxReplySize);
+  if (limit <= replies->limit) return false;
+  replies->limit = limit;
+  // Growing step by step would take more than twice as much. The first attempt is freed before.
+  std::string(*replies->text, 0, kept).swap(*replies->text);
+  replies->text->reserve(limit + kEnoughReplyBytes);
+  return true;
+}
+
 bool Database::ExecuteCommand(Call* call, Replies* replies) {
   ReplyWriter writer(request_.header().protocol, replies->text);
   const std::string_view name = (*call)[0];
@@ -312,6 +323,9 @@ bool Database::ExecuteCommand(Call* call, Replies* replies) {
   call->reply = &writer;
   command->execute(*call);
   call->reply = nullptr;
+  if (writer.is_cut() && !writes && RaiseLimit(size_before, replies)) {
+    return ExecuteCommand(call, replies);
+  }
   const bool is_excess_error = replies->excess == Replies::Excess::kReplace &&
                                size_before > replies->limit &&
                                (writer.is_cut() || (*replies->text)[size_before] == '-');
@@ -325,7 +339,7 @@ bool Database::ExecuteCommand(Call* call, Replies* replies) {
   }
   replies->text->resize(size_before);
   // Without exceptions, shrink_to_fit does nothing in libstdc++.
-  if (size_before < kEnoughReplyBytes && replies->text->capacity() > 2 * size_before) {
+  if (replies->text->capacity() / (size_before < kEnoughReplyBytes ? 2 : 4) > size_before) {
     std::string(*replies->text).swap(*replies->text);
   }
   if (replies->excess == Replies::Excess::kDefer) return false;

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -82,6 +83,11 @@ class Database {
   // Bounds the reply to one read or entry: a command that only reads gets an error in place of a
   // longer one. It is not a part of the state, and does not affect what sessions store.
   void set_max_reply_bytes(size_t bytes) { max_reply_bytes_ = std::min(bytes, kMaxReplySize); }
+  // Asked for a higher bound when a command that only reads passes that one. So much memory is then
+  // taken in one piece.
+  void set_raise_reply_limit(std::function<size_t()> raise) {
+    raise_reply_limit_ = std::move(raise);
+  }
 
   // The table that an entry from EncodeMemoryLimits has set. Apply gives no ticket for that entry.
   const MemoryLimits& memory_limits() const { return memory_limits_; }
@@ -162,6 +168,8 @@ class Database {
   void Execute(uint64_t index, uint64_t now_ms, Replies* replies);
   // Executes one of them. False if its reply was cut.
   bool ExecuteCommand(Call* call, Replies* replies);
+  // Makes room for longer replies, after the first `kept` bytes. False if there is no more.
+  bool RaiseLimit(size_t kept, Replies* replies) const;
   // The limit for all replies so far, including the one to this write.
   size_t LimitForWrite(const Command& command, const Replies& replies) const;
   // Executes request_ within its session. `result` is null if nobody will read it.
@@ -177,6 +185,7 @@ class Database {
   const uint64_t origin_;
   uint64_t max_memory_ = 0;
   size_t max_reply_bytes_ = kMaxReplySize;
+  std::function<size_t()> raise_reply_limit_;
   MemoryLimits memory_limits_;
   uint64_t memory_limit_ = 0;
   uint64_t time_ms_ = 0;

@@ -19,9 +19,23 @@ void* Take(size_t size) {
   return memory;
 }
 
+void GiveBack(void* memory) {
+  used_memory.fetch_sub(malloc_usable_size(memory), std::memory_order_relaxed);
+  std::free(memory);
+}
+
 }  // namespace
 
 size_t UsedMemory() { return used_memory.load(std::memory_order_relaxed); }
+
+bool CanUse(uint64_t bytes) {
+  constexpr size_t kPiece = 64 << 20;
+  if (bytes <= UsedMemory()) return true;
+  void* const piece = Take(kPiece);
+  const bool can = piece != nullptr && CanUse(bytes);
+  GiveBack(piece);
+  return can;
+}
 
 }  // namespace redis
 
@@ -37,9 +51,6 @@ void* operator new(size_t size) {
 
 void* operator new(size_t size, const std::nothrow_t&) noexcept { return redis::Take(size); }
 
-void operator delete(void* memory) noexcept {
-  redis::used_memory.fetch_sub(malloc_usable_size(memory), std::memory_order_relaxed);
-  std::free(memory);
-}
+void operator delete(void* memory) noexcept { redis::GiveBack(memory); }
 
 void operator delete(void* memory, size_t) noexcept { operator delete(memory); }

@@ -4,11 +4,14 @@
 #define RAFT_WASM_REDIS_MEMORY_H_
 
 #include <cstddef>
+#include <cstdint>
 
 namespace redis {
 
 // In bytes.
 size_t UsedMemory();
+// Whether the heap can grow until so much is used. It takes that memory for a moment.
+bool CanUse(uint64_t bytes);
 
 }  // namespace redis
 

@@ -268,7 +268,9 @@ RequestParser::Outcome RequestParser::NextArray(Arguments* request) {
       }
       const auto length = static_cast<size_t>(*size);
       const size_t start = end + kLineEnd.size();
+      const bool was_kept = IsKept();
       request_size_ += length;
+      if (was_kept && !IsKept() && raise_limit_) max_request_size_ = raise_limit_();
       // Most arguments have arrived whole.
       if (IsKept() && Rest().size() > start + length &&
           Rest().substr(start + length).starts_with(kLineEnd)) {

@@ -9,9 +9,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace redis {
@@ -57,6 +59,8 @@ class RequestParser {
   void set_authenticated(bool authenticated) { authenticated_ = authenticated; }
   // Applies from the next request on.
   void set_max_request_size(size_t size) { next_max_request_size_ = size; }
+  // Asked for a higher limit when a request passes the present one.
+  void set_raise_limit(std::function<size_t()> raise) { raise_limit_ = std::move(raise); }
   // Bytes that have not been parsed yet, and the memory of the buffer.
   size_t buffered() const { return Rest().size(); }
   size_t capacity() const { return buffer_.capacity(); }
@@ -91,6 +95,7 @@ class RequestParser {
 
   size_t max_request_size_;
   size_t next_max_request_size_;
+  std::function<size_t()> raise_limit_;
   bool authenticated_ = true;
   std::string buffer_;
   size_t position_ = 0;                 // what lies before it in buffer_ is used up
