@@ -358,11 +358,14 @@ for (const platform of [native, webAssembly(4096 * MiB)]) {
     assert.match(String(await reader.ask('MGET', 'whole', 'whole')), /reply is left out/);
 
     assert.equal(await writer.ask('FLUSHALL'), 'OK');
-    const queued = [reader.ask('MULTI'), ...times(5, (i) => reader.ask('SET', i, value))];
-    const [results] = await Promise.all([reader.ask('EXEC'), ...queued]);
-    assert.deepEqual(
-      results,
-      times(5, () => 'OK'),
-    );
+    const large = 'y'.repeat(platform.maxMemory * (15 / 32));
+    const queued = [['MULTI'], ['SET', 'a', large], ['EXPIRE', 'a', 1000], ['EXEC']];
+    const results = await Promise.all(queued.map((command) => reader.ask(...command)));
+    assert.deepEqual(results.at(-1), ['OK', 1]);
+    // Another client's requests make the node look for clients that hold too much.
+    const swapped = writer.ask('GETSET', 'a', large);
+    const other = nodes.client(0);
+    while ((await Promise.race([swapped, other.ask('PING')])) === 'PONG') continue;
+    assert.ok((await swapped) === large);
   });
 }

@@ -122,11 +122,15 @@ ClientBudget::Account* ClientBudget::TakeWoken() {
   return woken;
 }
 
-ClientBudget::Account* ClientBudget::Largest() const {
+ClientBudget::Account* ClientBudget::Excessive(size_t largest_request) const {
+  const bool is_asking = borrower_ != nullptr && !borrower_->usage_.has_output;
+  const size_t borrowed = is_asking ? std::min(borrower_->held(), largest_request) : 0;
+  if (total_ <= limits_.hard_limit + excused_bytes_ + borrowed) return nullptr;
   Account* largest = nullptr;
-  size_t most = kAllowance;
+  uint64_t most = kAllowance;
   for (Account* const holder : holders_) {
-    const size_t bytes = holder->usage_.buffers - (holder == excused_ ? excused_bytes_ : 0);
+    const uint64_t bytes = Left(holder->usage_.buffers, (holder == excused_ ? excused_bytes_ : 0) +
+                                                            (holder == borrower_ ? borrowed : 0));
     if (bytes <= most) continue;
     largest = holder;
     most = bytes;

@@ -90,10 +90,9 @@ class ClientBudget {
   Account* TakeWoken();
   bool CanWake() const;
 
-  // The client to disconnect because of the hard limit, or null.
-  Account* Excessive() const {
-    return total_ > limits_.hard_limit + excused_bytes_ ? Largest() : nullptr;
-  }
+  // The client to disconnect because of the hard limit, or null. The borrower's request comes on
+  // top of that limit, up to this size.
+  Account* Excessive(size_t largest_request) const;
   // Lets a tick pass. Returns the clients to disconnect because they keep others waiting.
   std::vector<Account*> Tick();
 
@@ -101,7 +100,6 @@ class ClientBudget {
   uint64_t total() const { return total_; }
 
  private:
-  Account* Largest() const;
   Account* FirstThatFits() const;
   bool IsStalled(const Account& account) const;
 

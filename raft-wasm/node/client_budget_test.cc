@@ -108,19 +108,19 @@ TEST_F(ClientBudgetTest, NamesTheLargestBuffersAtTheHardLimit) {
   budget_.Update(&hog_, {.in_flight = 40 * kMiB});
   Hold(&first_, 10 * kMiB);
   Hold(&second_, 30 * kMiB);
-  EXPECT_EQ(budget_.Excessive(), nullptr);
+  EXPECT_EQ(budget_.Excessive(0), nullptr);
   Hold(&third_, kMiB);
-  EXPECT_EQ(budget_.Excessive(), &second_);
+  EXPECT_EQ(budget_.Excessive(0), &second_);
 }
 
 TEST_F(ClientBudgetTest, LetsOneClientHaveAReplyBeyondTheHardLimit) {
   for (Account* const account : {&first_, &second_}) {
     budget_.Excuse(*account, 90 * kMiB);
     Hold(account, 90 * kMiB);
-    EXPECT_EQ(budget_.Excessive(), account == &first_ ? nullptr : &second_);
+    EXPECT_EQ(budget_.Excessive(0), account == &first_ ? nullptr : &second_);
   }
   Hold(&first_, 0);
-  EXPECT_EQ(budget_.Excessive(), &second_);
+  EXPECT_EQ(budget_.Excessive(0), &second_);
 }
 
 }  // namespace

@@ -372,7 +372,7 @@ void ClientPort::Count(Client* client) {
 
 void ClientPort::CountAndLimit(Client* client) {
   Count(client);
-  while (ClientBudget::Account* const largest = budget_.Excessive()) {
+  while (ClientBudget::Account* const largest = budget_.Excessive(context_->max_entry_bytes)) {
     Evict(largest, "it held most of the memory for clients, which was used up");
   }
 }

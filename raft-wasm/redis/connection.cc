@@ -93,12 +93,14 @@ bool Connection::WantsInput() const {
 }
 
 size_t Connection::memory() const {
-  // What was reserved for a very long reply and not used has never been touched.
-  const size_t output =
-      output_.size() > context_->max_single_reply_bytes ? output_.size() : output_.capacity();
-  return input_.memory() + request_bytes_ + transaction_.commands.capacity() + watched_bytes_ +
+  // The unused end of a very long buffer has never been touched.
+  const auto held = [this](const std::string& buffer) {
+    return buffer.size() > context_->max_single_reply_bytes ? buffer.size() : buffer.capacity();
+  };
+  return input_.memory() + request_bytes_ + held(transaction_.commands) + watched_bytes_ +
          name_.size() + library_name_.size() + library_version_.size() + unread_.size() +
-         slots_.size() * sizeof(Slot) + held_bytes_ + expected_bytes_ + output + later_bytes_;
+         slots_.size() * sizeof(Slot) + held_bytes_ + expected_bytes_ + held(output_) +
+         later_bytes_;
 }
 
 void Connection::DropRequest() {

@@ -273,9 +273,8 @@ void Database::Execute(uint64_t index, uint64_t now_ms, Replies* replies) {
 
 size_t Database::LimitForWrite(const Command& command, const Replies& replies) const {
   if (replies.text == nullptr || replies.excess == Replies::Excess::kDropAll) return replies.limit;
-  // Under a memory limit, the command itself keeps to a bound.
-  if (ReturnsWhatItRemoves(command))
-    return memory_limit_ != 0 ? ReplyWriter::kNoLimit : replies.limit_for_writes;
+  // Its data would be lost. Under a memory limit, the command itself keeps to a bound.
+  if (ReturnsWhatItRemoves(command)) return ReplyWriter::kNoLimit;
   // Where memory is tight, only one other write of a transaction may pass the ordinary limit.
   if (replies.limit < kMaxReplySize && replies.text->size() > replies.limit) return replies.limit;
   return std::min(replies.limit_for_writes,

@@ -76,8 +76,8 @@ class Database {
   void set_node_data(std::string data) { node_data_ = std::move(data); }
 
   // The node's own limit, which CONFIG GET reports. The reply to a write may take half of it, or
-  // one string if that is more. It is not a part of the state. Under memory_limit(), it never cuts
-  // a reply with removed data.
+  // one string if that is more. It is not a part of the state. It never cuts a reply with removed
+  // data.
   void set_max_memory(uint64_t bytes) { max_memory_ = bytes; }
 
   // Bounds the reply to one read or entry: a command that only reads gets an error in place of a

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include <unordered_map>
+#include <utility>
 
 #include "raft-wasm/redis/numbers.h"
 #include "raft-wasm/redis/sessions.h"
@@ -82,6 +83,8 @@ class Forecast {
   const uint64_t now_ms_;
   std::unordered_map<std::string_view, Key> written_;
   bool flushed_ = false;
+  // Whether a command has returned what it removed. Further ones may fail: see Call::MayTake.
+  bool has_taken_ = false;
   int64_t sessions_growth_ = 0;
   // Of the keys.
   int64_t growth_ = 0;
@@ -153,6 +156,7 @@ void Forecast::FollowString(std::string_view command, Words words) {
       (command == "set" && std::any_of(words.begin() + 3, words.end(), is_get));
   // Otherwise a transaction could make and return any number of large values.
   if (returns_value && text == nullptr) MayMoveOut(name);
+  const bool may_fail = returns_value && std::exchange(has_taken_, true);
 
   if (command == "mset" || command == "msetnx" || (command == "set" && words.size() == 3)) {
     for (size_t i = 1; words.size() % 2 == 1 && i < words.size(); i += 2) {
@@ -176,7 +180,7 @@ void Forecast::FollowString(std::string_view command, Words words) {
     MayAdd(name, StringBytes(words[2].size() + 16));
   } else if (command.starts_with("incr") || command.starts_with("decr")) {
     MayReplace(name, StringBytes(SumSize(command, text, words)));
-  } else if (command == "getdel" && text != nullptr) {
+  } else if (command == "getdel" && text != nullptr && !may_fail) {
     Put(name, std::nullopt);
   } else {
     Put(name, Get(name));
@@ -213,6 +217,7 @@ void Forecast::FollowList(std::string_view command, Words words) {
     Put(words[2], to);
     MayMoveOut(name);
   } else if (command == "lpop" || command == "rpop") {
+    has_taken_ = true;
     MayMoveOut(name);
   } else if (command == "lset") {
     uint64_t replaced = 0;

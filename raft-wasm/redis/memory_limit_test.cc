@@ -415,6 +415,28 @@ TEST(ReplyLimit, APopThatIsTooLongToAnswerRemovesNothing) {
   EXPECT_TRUE(reply.ends_with("\r\n:68\r\n"));
 }
 
+TEST(ReplyLimit, APopLosesNothingBeforeTheLimitsAreKnown) {
+  Proposer node;
+  node.database.set_max_memory(100 * kMiB);
+  node.database.set_max_reply_bytes(kMiB);
+  for (int i = 0; i < 70; ++i) node.Run({"RPUSH", "l", std::string(kMiB, 'x')});
+  EXPECT_GT(node.Run({"LPOP", "l", "70"}).size(), 70 * kMiB);
+}
+
+TEST(MemoryLimit, CountsAKeyThatATransactionMayFailToTake) {
+  for (const char* const first : {"GETDEL", "LPOP"}) {
+    Proposer node;
+    node.SetLimit(64 * kMiB);
+    node.Run({first[0] == 'G' ? "SET" : "RPUSH", "a", std::string(17 * kMiB, 'x')});
+    node.Run({"SETRANGE", "k", std::to_string(20 * kMiB), "x"});
+    EXPECT_TRUE(node.Exec({{first, "a"},
+                           {"GETDEL", "k"},
+                           {"COPY", "k", "1"},
+                           {"COPY", "k", "2"},
+                           {"COPY", "k", "3"}}) == kRefused);
+  }
+}
+
 TEST(ReplyLimit, ATransactionReturnsAllThatItRemoves) {
   const std::string value(4 * kMiB, '#');
   for (const Arguments& form :
