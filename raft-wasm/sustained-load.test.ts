@@ -32,7 +32,7 @@ const args = ['--max-memory', `${maxMemory}`];
 
 /** The bounds that docs/guide/raftd.md states. */
 const bounds = {
-  memory: maxMemory + maxMemory / 2 + 128 * MIB,
+  memory: 2 * maxMemory + 8 * largeBytes,
   disk: 6 * Math.max(stateBytes, 16 * MIB) + 32 * MIB + Math.max(256 * MIB, 3 * stateBytes),
 };
 

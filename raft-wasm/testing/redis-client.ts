@@ -17,10 +17,10 @@ export function encodeCommand(words: (string | number)[], encoding?: BufferEncod
   return `*${words.length}\r\n${bulks.join('')}`;
 }
 
-/** Reads the reply that begins at `start`; undefined if the rest of it has not come. */
-function parse(input: Buffer, start: number): { reply: Reply; end: number } | undefined {
+/** Reads the reply that begins at `start`. If it is incomplete, returns the least length that the input needs. */
+function parse(input: Buffer, start: number): { reply: Reply; end: number } | number {
   const lineEnd = input.indexOf('\r\n', start);
-  if (lineEnd < 0) return undefined;
+  if (lineEnd < 0) return input.length + 1;
   const line = input.toString('latin1', start + 1, lineEnd);
   const type = String.fromCharCode(input[start] ?? 0);
   let end = lineEnd + 2;
@@ -31,13 +31,13 @@ function parse(input: Buffer, start: number): { reply: Reply; end: number } | un
   const size = Number(line);
   if (size < 0) return { reply: null, end };
   if (type === '$') {
-    if (input.length < end + size + 2) return undefined;
+    if (input.length < end + size + 2) return end + size + 2;
     return { reply: input.toString('utf8', end, end + size), end: end + size + 2 };
   }
   const replies: Reply[] = [];
   for (let i = 0; i < size; i++) {
     const element = parse(input, end);
-    if (element === undefined) return undefined;
+    if (typeof element === 'number') return element;
     replies.push(element.reply);
     end = element.end;
   }
@@ -48,7 +48,9 @@ function parse(input: Buffer, start: number): { reply: Reply; end: number } | un
 export class RedisClient {
   readonly #stream: Duplex;
   readonly #waiting: { resolve: (reply: Reply) => void; reject: (error: Error) => void }[] = [];
-  #input = Buffer.alloc(0);
+  #pieces: Buffer[] = [];
+  /** Bytes that must come before parsing again. Joining each piece at once would be quadratic. */
+  #missing = 0;
   #ended = false;
 
   /** Speaks over a connection that somebody else has made. */
@@ -84,11 +86,16 @@ export class RedisClient {
   }
 
   #receive(data: Buffer): void {
-    this.#input = Buffer.concat([this.#input, data]);
+    this.#pieces.push(data);
+    this.#missing -= data.length;
+    if (this.#missing > 0) return;
+    const input = Buffer.concat(this.#pieces);
     let start = 0;
-    for (let next; (next = parse(this.#input, start)) !== undefined; start = next.end) {
+    let next;
+    for (; typeof (next = parse(input, start)) !== 'number'; start = next.end) {
       this.#waiting.shift()?.resolve(next.reply);
     }
-    this.#input = this.#input.subarray(start);
+    this.#pieces = [input.subarray(start)];
+    this.#missing = next - input.length;
   }
 }
