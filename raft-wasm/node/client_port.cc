@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cstring>
+#include <memory>
 #include <new>
-#include <optional>
 #include <utility>
 
 #include "raft-wasm/redis/memory.h"
@@ -91,13 +91,13 @@ uint64_t WallClockMs() {
 struct ClientPort::Client : ClientBudget::Account {
   Client(Descriptor accepted, redis::ConnectionContext* context)
       : socket(std::move(accepted)),
-        connection(
-            std::in_place, context,
+        connection(std::make_unique<redis::Connection>(
+            context,
             redis::SocketInfo{AddressText(socket, getpeername), AddressText(socket, getsockname),
-                              socket.get(), WallClockMs()}),
+                              socket.get(), WallClockMs()})),
         id(connection->id()) {}
 
-  bool IsOpen() const { return connection.has_value(); }
+  bool IsOpen() const { return connection != nullptr; }
   bool HasOutput() const { return !connection->output().empty(); }
   bool IsDone() const {
     const bool is_answered = !ready && waiting == 0 && !waits();
@@ -105,7 +105,7 @@ struct ClientPort::Client : ClientBudget::Account {
   }
 
   Descriptor socket;
-  std::optional<redis::Connection> connection;
+  std::unique_ptr<redis::Connection> connection;
   const uint64_t id;
   // How many requests wait for the cluster, and how large they are.
   size_t waiting = 0;

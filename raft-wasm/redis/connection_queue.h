@@ -26,7 +26,8 @@ class Queue {
   }
   void pop_front() {
     // Moving the rest forward only when at least as much was taken keeps the cost linear.
-    if (++first_ < items_.size() && first_ < std::max(size(), kBatchItems)) return;
+    ++first_;
+    if (first_ < items_.size() && first_ < std::max(size(), kBatchItems)) return;
     items_.erase(items_.begin(), begin());
     first_ = 0;
     if (items_.capacity() <= 4 * items_.size() + kKeptItems) return;
