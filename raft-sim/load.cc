@@ -184,8 +184,11 @@ void DrawAbsences(uint64_t nodes, uint64_t active_ms, RandomSource* random,
   if (random->Below(3) == 0) {
     actions->push_back({any_time(), Action::Kind::kMembership, 0, kAddLearner, 0});
   }
-  std::stable_sort(actions->begin(), actions->end(),
-                   [](const Action& a, const Action& b) { return a.at_ms < b.at_ms; });
+  // A stable sort. With clang, libstdc++ 12's own warns of a deprecated function.
+  for (auto next = actions->begin(); next != actions->end(); ++next) {
+    const auto is_earlier = [](const Action& a, const Action& b) { return a.at_ms < b.at_ms; };
+    std::rotate(std::upper_bound(actions->begin(), next, *next, is_earlier), next, next + 1);
+  }
 }
 
 }  // namespace raft::sim
