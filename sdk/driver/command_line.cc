@@ -73,10 +73,9 @@ constexpr std::array<std::string_view, 9> kMeaningless = {
 };
 
 // Libraries of native toolchains whose contents are in the C and C++ library or in clang here.
-constexpr std::array<std::string_view, 14> kBuiltInLibraries = {
-    "gcc",    "gcc_s",    "gcc_eh", "atomic",    "stdc++", "supc++",        "nsl",
-    "c++abi", "stdc++fs", "c++fs",  "stdc++exp", "ssp",    "ssp_nonshared", "mvec",
-};
+constexpr auto kBuiltInLibraries = std::to_array<std::string_view>(
+    {"gcc", "gcc_s", "gcc_eh", "atomic", "stdc++", "supc++", "nsl", "c++abi", "stdc++fs", "c++fs",
+     "stdc++exp", "ssp", "ssp_nonshared", "mvec", "gomp", "omp", "iomp5"});
 
 // Linker options about dynamic loading, ELF and the tuning of other linkers, with their value in
 // the same argument or without one; the names before '=' count.
@@ -274,6 +273,8 @@ class Parser {
     if (ParseGcc(argument)) return;
     // clang would take it for shared memory. Any program may have threads.
     if (argument == "-pthread" || argument == "-pthreads") return Keep("-D_REENTRANT");
+    // With -fopenmp=libgomp, clang would silently ignore the directives.
+    if (argument.starts_with("-fopenmp=")) return Keep("-fopenmp=libomp");
     Keep(argument);
     if (Contains(kSeparateValue, argument)) {
       if (const std::optional<std::string> value = TakeValue()) {
