@@ -501,6 +501,7 @@ const integration = [
     slow('sdk/tests/{exec-commands,network,processes,programs}', `${KERNEL} ${WASI}`),
     slow('sdk/tests/{invalid-code,long-types,pipeline,vectors,write-barriers}', COMPILER),
     slow('sdk/tests/{fast-paths,own-headers}', 'sdk/{libc,libcxx}'),
+    slow('sdk/tests/openmp', 'sdk/libc/openmp sdk/driver'),
     slow('sdk/tests/own-names', 'sdk/{cross,driver,libc}'),
     slow('sdk/tests/{gcc-options,shared-archive-links,shared-archives,validator}', 'sdk/driver'),
     slow('sdk/tests/{collectors,continuations,control-flow,dwarf,header-cache}', COMPILER),
@@ -556,7 +557,7 @@ const integration = [
   node(
     'build-systems',
     { ...compiler, needs, ofCheckout, setup: ['build-systems'], seconds: 40 },
-    slow('sdk/tests/build-systems/*', 'sdk/{cmake,conan,driver,vcpkg}'),
+    slow('sdk/tests/build-systems/*', 'sdk/{cmake,conan,cross,driver,vcpkg}'),
   ),
   node('nats', { ...durability, needs }, slow(REAL_NATS, `${NET}/carrier`)),
   node(

@@ -1,11 +1,20 @@
 title=Boost
-about="Boost's header-only libraries, including Asio and Beast"
+about="Boost's headers, including Asio and Beast, and its usual compiled libraries"
 release=bookworm
-package=libboost1.74-dev
-form=binary
+package=boost1.74
+debian_patches=all
 license=BSL-1.0
-license_files=usr/share/doc/libboost1.74-dev/copyright
+license_files=LICENSE_1_0.txt
+depends=zlib
+binaries=libboost1.74-dev
 
 build() {
-  mv usr/include/boost "$stage/include"
+  local wrapper=$stage/include/boost/mpl/aux_/integral_wrapper.hpp
+  mv "$unpacked/libboost1.74-dev/usr/include/boost" "$stage/include"
+  # MPL names the values next to an enum's, which clang no longer takes for constants unless it is told to
+  # fold them. numeric_cast, Boost.Thread and Boost.Log would not compile.
+  sed -E 's/BOOST_MPL_AUX_STATIC_CAST\(AUX_WRAPPER_VALUE_TYPE, \(value [+-] 1\)\)/(__builtin_constant_p(0) ? & : value)/' \
+    "$wrapper" >wrapper.hpp
+  mv wrapper.hpp "$wrapper"
+  make -f "$port/libraries.mk" "port=$port" "stage=$stage"
 }

@@ -8,13 +8,18 @@ license_files=LICENSE.md
 prebuilt=yes
 tools=tclsh=tcl
 
-# The library has the features with which SQLite builds its shell. Threads take turns, so sorting gets none.
+# The library has the features with which SQLite builds its shell, and those that its header declares
+# without a condition. Threads take turns, so sorting gets none.
 options=(SQLITE_ENABLE_{FTS4,RTREE,EXPLAIN_COMMENTS,UNKNOWN_SQL_FUNCTION,OFFSET_SQL_FUNC}
+  SQLITE_ENABLE_{COLUMN_METADATA,SNAPSHOT,UNLOCK_NOTIFY}
   SQLITE_ENABLE_{STMT,DBPAGE_,DBSTAT_,BYTECODE_}VTAB 'SQLITE_MAX_WORKER_THREADS=0' SQLITE_OMIT_LOAD_EXTENSION)
 
 build() {
   configure --disable-tcl --disable-readline --disable-load-extension
   make lib_install sqlite3.pc shell.c "OPTS=${options[*]/#/-D}"
+  # shellcheck disable=SC2086
+  "$CC" $CFLAGS -I. -c "$port/omitted.c"
+  "$AR" rs "$stage/lib/libsqlite3.a" omitted.o
   cp sqlite3.h sqlite3ext.h "$stage/include"
   cp sqlite3.pc "$stage/lib/pkgconfig"
 }

@@ -4,7 +4,12 @@
 #
 # Executables are named NAME.wasm; ctest runs them with `backtab run`. `./backtab setup` must have
 # been run. See docs/guide/build-systems.md.
-cmake_minimum_required(VERSION 3.20)
+if(CMAKE_VERSION VERSION_LESS 3.20)
+  message(FATAL_ERROR "backtab needs CMake 3.20 or newer, and this is ${CMAKE_VERSION}")
+endif()
+# In a project for a very old CMake, an included file has no policies of its own.
+cmake_policy(PUSH)
+cmake_policy(VERSION 3.20)
 
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR wasm32)
@@ -98,7 +103,11 @@ if(NOT CMAKE_CROSSCOMPILING_EMULATOR)
   endif()
 endif()
 
-if(BACKTAB_SIM AND NOT COMMAND backtab_emulate_tests)
+get_property(backtab_is_check GLOBAL PROPERTY IN_TRY_COMPILE)
+if(NOT backtab_is_check AND NOT COMMAND backtab_emulate_tests)
+  if(BACKTAB_SIM OR BACKTAB_RUNTIME STREQUAL browser)
+    set(backtab_hook "")
+  endif()
   configure_file("${CMAKE_CURRENT_LIST_DIR}/emulate-tests.cmake.in"
     "${CMAKE_BINARY_DIR}/backtab-tests.cmake" @ONLY)
   # CTest can start in any directory.
@@ -115,3 +124,4 @@ if(BACKTAB_SIM AND NOT COMMAND backtab_emulate_tests)
   endfunction()
   cmake_language(DEFER DIRECTORY "${CMAKE_SOURCE_DIR}" CALL backtab_emulate_tests "${CMAKE_SOURCE_DIR}")
 endif()
+cmake_policy(POP)

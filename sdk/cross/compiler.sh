@@ -110,16 +110,20 @@ remedy_cxx_library() {
   [[ ! $messages =~ $missing ]] || add_options -lstdc++
 }
 
-# A project with -Werror is free of the warnings of its authors' compiler, but not of this one's. Some stay
-# errors: all of them in a build's checks, those that checks rely on, and signs of code that needs 64 bits.
+# A project with -Werror is free of the warnings of its authors' compiler, but not of this one's. clang also
+# makes some warnings errors by itself. These stay errors: all in a build's checks, those of old C, signs of
+# code that needs 64 bits, and an object among variable arguments, which would trap.
 remedy_warnings() {
-  local named='\[-Werror,-W([[:alnum:]+#-]+)\]' rest=$messages name
+  local named=$'error: [^\n]*\\[(-Werror,)?-W([[:alnum:]+#-]+)\\]' rest=$messages name has_werror=$strict
   ! is_check || return 0
+  [[ ! " ${command[*]} " =~ \ -Werror=(all|extra|pedantic)\  ]] || has_werror=yes
   while [[ $rest =~ $named ]]; do
-    name=${BASH_REMATCH[1]} rest=${rest#*"${BASH_REMATCH[0]}"}
-    case $name in
-      implicit-function-declaration | implicit-int | int-conversion | incompatible-* | return-* | *-attributes) ;;
-      format | constant-conversion | integer-overflow | shift-count-overflow) ;;
+    name=${BASH_REMATCH[2]} rest=${rest#*"${BASH_REMATCH[0]}"}
+    case ${BASH_REMATCH[1]}$has_werror,$name in
+      -Werror,no,* | *,non-pod-varargs) ;;
+      *,implicit-function-declaration | *,implicit-int | *,int-conversion | *,incompatible-*) ;;
+      *,return-type | *,return-mismatch) ;;
+      *,format | *,constant-conversion | *,integer-overflow | *,shift-count-overflow | *,c++11-narrowing) ;;
       *) [[ " ${command[*]} " == *" -Werror=$name "* ]] || add_options "-Wno-error=$name" ;;
     esac
   done
@@ -146,11 +150,20 @@ while [ "$count" != ${#command[@]} ]; do
   remedy_strerror_r
   remedy_unknown_platform
   remedy_cxx_library
-  [ "$strict" = no ] || remedy_warnings
+  remedy_warnings
 done
 [ -z "$held" ] || cat "$held"
 [ -z "$messages" ] || printf '%s\n' "$messages" >&2
 [ "$status" = 0 ] || exit "$status"
+
+# CMake adds .wasm to a program's name, which a project's scripts do not know. A link would be destroyed, with
+# the program, by a project that copies it to that name itself.
+if [[ $links == yes && $output == *.wasm && -f $output && -z ${BACKTAB_WORK-} && " $* " == *CMakeFiles/*.dir/* ]] &&
+  ! is_check; then
+  if [ ! -e "${output%.wasm}" ] || head -c 4 "${output%.wasm}" 2>/dev/null | cmp -s - <(printf '\0asm'); then
+    [ "$output" -ef "${output%.wasm}" ] || cp -f "$output" "${output%.wasm}"
+  fi
+fi
 
 # The program becomes a script that runs the rest of its own file with `backtab run`.
 if [[ $links,${BACKTAB_PROBES-} == yes,run && -f $output ]] &&

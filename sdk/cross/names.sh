@@ -16,7 +16,7 @@ redirect_compilers() {
   generate bin/for-build <<END
 #!/usr/bin/env bash
 own=$cross/compilers
-PATH=\${PATH//"\$own:"/} exec "\$@"
+BACKTAB_NOTES_NATIVE= PATH=\${PATH//"\$own:"/} exec "\$@"
 END
   for name in {CC,CXX,CPP}_FOR_BUILD BUILD_CC HOSTCC HOSTCXX; do
     export "$name=$cross/bin/for-build ${!name}"
@@ -48,14 +48,66 @@ END
 # sets_own_compiler SCRIPT : whether a configure script overwrites $CC or $CXX.
 sets_own_compiler() { grep -qsE "^(CC|CXX)=[\"']?${compiler_name}[\"']?[[:blank:]]*(#|\$)" "$1"; }
 
-# has_own_compiler MAKEFILE… : whether they never use $(CC) or $(CXX). They then name a compiler, or leave
-# compiling to a script, unless they leave it to other makefiles.
-has_own_compiler() {
-  local all text
-  all=$(cat -- "$@" 2>/dev/null | sed 's/#.*//' || true)
+# expand_word WORD TEXT : prints it with the variables that a makefile's TEXT assigns. Others are left.
+expand_word() {
+  local word=$1 reference='\$[({]([[:alnum:]_]+)[)}]' value
+  for _ in 1 2 3 4 5; do
+    [[ $word =~ $reference ]] || break
+    value=$(sed -nE "s/^(export )?${BASH_REMATCH[1]}[[:blank:]]*[:?]*=[[:blank:]]*([^[:blank:]]*)[[:blank:]]*\$/\\2/p" <<<"$2")
+    [ "${BASH_REMATCH[1]}" != CURDIR ] || value=.
+    [[ -n $value && $value != *$'\n'* ]] || break
+    word=${word%%"${BASH_REMATCH[0]}"*}$value${word#*"${BASH_REMATCH[0]}"}
+  done
+  echo "$word"
+}
+
+# read_makefiles MAKEFILE… : sets $all to their text and that of the files that they include, without comments.
+# Fails if an included file cannot be found. Asking make would run the makefiles' commands.
+read_makefiles() {
+  local pending=("$@") seen=' ' status=0 file text kind words word
+  all=''
+  while [ ${#pending[@]} -gt 0 ]; do
+    file=${pending[0]} pending=("${pending[@]:1}")
+    [[ -f $file && $seen != *" $file "* ]] || continue
+    seen+="$file "
+    text=$(sed -e :a -e '/\\$/N; s/\\\n/ /; ta' -e 's/#.*//' <"$file" | tr -d '\r')
+    all+=$text$'\n'
+    while read -r kind words; do
+      # Lists of dependencies have no commands.
+      [[ ! $words =~ \.(d|dep|depend|P)([^[:alnum:]]|$)|[\(\{][[:alnum:]_]*(DEP|[Dd]ep) ]] || continue
+      words=${words//\$(wildcard /}
+      for word in $words; do
+        # A directory that only make can compute is mostly the makefile's own.
+        for word in $(expand_word "$word" "$all" | sed -E 's/^\$[({][[:alnum:]_]+[)}]\/?([[:alnum:]_./-]+\)?)$/\1/; s/^([^(]*)\)$/\1/'); do
+          if [ -f "$word" ]; then
+            pending+=("$word")
+          elif [[ $kind == include || $word == *'$'* ]]; then
+            status=1
+          fi
+        done
+      done
+    done < <(grep -E '^ *(-|s)?include[[:blank:]]' <<<"$text")
+  done
+  return $status
+}
+
+# compiler_names_mean MAKEFILE… : prints what a call of gcc or the like is for in their build.
+#   target      They never use $(CC) or $(CXX), and name a compiler or leave compiling to a script.
+#   generators  They name one only for this machine.
+#   unknown     They use both, or leave compiling to makefiles that were not read.
+compiler_names_mean() {
+  local all text is_whole=yes names=yes
+  local calls_make='[({]MAKE[)}]|[[:blank:]@](c?make|ninja)([[:blank:]]|$)'
+  read_makefiles "$@" || is_whole=no
   text=$(grep -viE 'host|build_|_build|native' <<<"$all" || true)
-  if [ -z "$all" ] || grep -qE '\$[({](CC|CXX)[)}]|^-?include ' <<<"$text"; then return 1; fi
-  grep -qE "[({]MAKE[)}]|[[:blank:]@](c?make|ninja)([[:blank:]]|\$)|=[[:blank:]]*$compiler_name" <<<"$all" || return 0
   grep -vE '^[[:blank:]]*(CC|CXX|LD)[[:blank:]]*[:?]?=' <<<"$text" |
-    grep -E "[=[:blank:]@]$compiler_name([[:blank:]]|\$)" >/dev/null
+    grep -E "[=[:blank:]@]$compiler_name([[:blank:]]|\$)" >/dev/null || names=no
+  if [[ $is_whole == yes && -n $all ]] && ! grep -qE '\$[({](CC|CXX)[)}]' <<<"$text" &&
+    { [ $names = yes ] || ! grep -qE "$calls_make|=[[:blank:]]*$compiler_name" <<<"$all"; }; then
+    echo target
+  elif [[ $is_whole,$names == yes,no ]] && ! grep -qE "$calls_make" <<<"$all"; then
+    echo generators
+  else
+    echo unknown
+  fi
 }

@@ -132,7 +132,12 @@ wrap_make() {
   find_makefiles "$@"
   redirect_linkers
   if is_configured; then exec make "$@"; fi
-  if (cd "$directory" && has_own_compiler "${makefiles[@]}") </dev/null 2>/dev/null; then redirect_compilers; fi
+  case $({ cd "$directory" && compiler_names_mean "${makefiles[@]}"; } </dev/null 2>/dev/null) in
+    generators) ;;
+    # Without the ability to run programs, the names are not redirected.
+    target) redirect_compilers && export BACKTAB_NOTES_NATIVE=1 ;;
+    *) export BACKTAB_NOTES_NATIVE=1 ;;
+  esac
   # Makefiles often assign these, which overrides the environment but not the command line.
   LD=$CC exec make "CC=$CC" "CXX=$CXX" "PREFIX=$prefix" "prefix=$prefix" "$@"
 }

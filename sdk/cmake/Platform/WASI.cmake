@@ -1,5 +1,7 @@
 # Where this platform differs from Linux. Build directories of earlier releases remember WASI as their
 # system, and read only this.
+cmake_policy(PUSH)
+cmake_policy(VERSION 3.20)
 set(WASI 1)
 set(UNIX 1)
 set(CMAKE_EXECUTABLE_SUFFIX .wasm)
@@ -29,3 +31,4 @@ if(backtab_with_conan)
     set(CMAKE_FIND_ROOT_PATH_MODE_${backtab_kind} ONLY)
   endforeach()
 endif()
+cmake_policy(POP)

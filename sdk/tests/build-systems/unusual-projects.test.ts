@@ -40,3 +40,17 @@ set_target_properties(one PROPERTIES ARCHIVE_OUTPUT_DIRECTORY_DEBUG out)`;
       assert.ok(existsSync(project.path(`build/${name}`)), name);
   });
 }
+
+for (const setup of setups.filter(({ isNew }) => !isNew)) {
+  test(`a very old project keeps its policies (${setup.name})`, async (t) => {
+    const lists = `cmake_minimum_required(VERSION 2.6)
+project(sample C)
+add_executable(main main.c)
+get_target_property(place main LOCATION)
+cmake_policy(GET CMP0054 setting)
+message(STATUS "[\${CMAKE_MINIMUM_REQUIRED_VERSION}] [\${setting}]")`;
+    const project = new Project(t, { 'CMakeLists.txt': lists, 'main.c': 'int main(void) {}' });
+    const quiet = ['-Wno-dev', '-Wno-deprecated'];
+    assert.match(await project.build(setup, '.', ...quiet), /\[2\.6\] \[\]/);
+  });
+}

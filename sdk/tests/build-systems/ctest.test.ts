@@ -1,0 +1,60 @@
+/** Projects whose tests and scripts know a program by its name on Linux. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { root } from '../../../tests/support/sdk.ts';
+import { heading, Project, setups } from './support.ts';
+
+const source = `#include <omp.h>
+#include <stdio.h>
+int main(int argc, char **argv) {
+  int sum = 0;
+#pragma omp parallel for reduction(+ : sum)
+  for (int i = 0; i < argc; i++) sum += 10;
+  printf("sum %d\\n", sum);
+}`;
+
+for (const setup of setups) {
+  test(`ctest finds a program in every form of add_test (${setup.name})`, async (t) => {
+    const lists = `find_package(OpenMP REQUIRED)
+add_executable(sum ../sum.c)
+target_link_libraries(sum OpenMP::OpenMP_C)
+add_test(short sum "" "a;b")
+add_test(path \${CMAKE_CURRENT_BINARY_DIR}/sum 1 2)
+add_test(suffix sum.wasm 1 2)
+add_test(NAME target COMMAND sum 1 2)
+add_test(NAME file COMMAND $<TARGET_FILE:sum> 1 2)
+${setup.isWrapped ? 'add_test(script sh -c "./sum 1 2")' : ''}
+get_property(tests DIRECTORY PROPERTY TESTS)
+set_tests_properties(\${tests} PROPERTIES PASS_REGULAR_EXPRESSION "sum 30")`;
+    const files = {
+      'CMakeLists.txt': `${heading('C')}enable_testing()\nadd_subdirectory(tests)`,
+      'tests/CMakeLists.txt': lists,
+      'sum.c': source,
+    };
+    const project = new Project(t, files, setup.isNew);
+    await project.build(setup, '.');
+    const passed = new RegExp(`0 tests failed out of ${setup.isWrapped ? 6 : 5}|passed out of`);
+    assert.match((await project.run('ctest', '--test-dir', 'build')).stdout, passed);
+    const wrapped = ['env', 'ctest', '--test-dir', 'build/tests'];
+    assert.match((await project.run(join(root, 'backtab'), ...wrapped)).stdout, passed);
+  });
+}
+
+for (const setup of setups.filter(({ isWrapped, isNew }) => isWrapped && !isNew)) {
+  test("a project's own file keeps a program's name without .wasm", async (t) => {
+    const lists = `${heading('C')}enable_testing()
+foreach(name scripted copied)
+  add_executable(\${name} main.c)
+endforeach()
+file(GENERATE OUTPUT scripted CONTENT "#!/bin/sh\\n" FILE_PERMISSIONS OWNER_READ OWNER_EXECUTE)
+add_custom_command(TARGET copied POST_BUILD COMMAND cp copied.wasm copied)
+add_test(script scripted)`;
+    const main = 'int main(void) { return 1; }';
+    const project = new Project(t, { 'CMakeLists.txt': lists, 'main.c': main });
+    await project.build(setup, '.');
+    assert.equal(readFileSync(project.path('build/scripted'), 'utf8'), '#!/bin/sh\n');
+    await project.run('ctest', '--test-dir', 'build', '--no-tests=error');
+  });
+}
