@@ -16,5 +16,8 @@ build() {
   sed -E 's/BOOST_MPL_AUX_STATIC_CAST\(AUX_WRAPPER_VALUE_TYPE, \(value [+-] 1\)\)/(__builtin_constant_p(0) ? & : value)/' \
     "$wrapper" >wrapper.hpp
   mv wrapper.hpp "$wrapper"
+  # This version does not know that libc++ has removed std::unary_function.
+  printf '#ifndef BOOST_NO_CXX98_FUNCTION_BASE\n#define BOOST_NO_CXX98_FUNCTION_BASE\n#endif\n' \
+    >>"$stage/include/boost/config/stdlib/libcpp.hpp"
   make -f "$port/libraries.mk" "port=$port" "stage=$stage"
 }

@@ -104,6 +104,18 @@ remedy_unknown_platform() {
   [[ $messages != *'HAVE_SYMBOLIZE was wrongly set'* ]] || add_options -D__ELF__
 }
 
+# libstdc++ keeps what C++17 and C++20 have removed, and libc++ only on request.
+remedy_removed_names() {
+  local names='auto_ptr|(unary|binary)_function|bind(1st|2nd)|mem_fun|ptr_fun|random_shuffle|(set|get)_unexpected'
+  names+='|not[12]|(unary|binary)_negate|result_of|is_literal_type|uncaught_exception|raw_storage_iterator'
+  names+='|(get|return)_temporary_buffer|unique|(first_|second_)?argument_type|result_type'
+  [[ $compiler == *g++ && $messages =~ \'($names)(_[a-z]+)?\' ]] || return 0
+  add_options -D_LIBCPP_ENABLE_CXX17_REMOVED_{AUTO_PTR,BINDERS,RANDOM_SHUFFLE,UNARY_BINARY_FUNCTION} \
+    -D_LIBCPP_ENABLE_CXX17_REMOVED_UNEXPECTED_FUNCTIONS \
+    -D_LIBCPP_ENABLE_CXX20_REMOVED_{BINDER_TYPEDEFS,NEGATORS,RAW_STORAGE_ITERATOR,SHARED_PTR_UNIQUE} \
+    -D_LIBCPP_ENABLE_CXX20_REMOVED_{TEMPORARY_BUFFER,TYPE_TRAITS,UNCAUGHT_EXCEPTION}
+}
+
 # On Linux, a shared library that is written in C++ brings the C++ library into a C program.
 remedy_cxx_library() {
   local missing='undefined symbol: (operator (new|delete)|std::|__cxa_|(vtable|typeinfo) for (std|__cxxabiv1)::)'
@@ -149,6 +161,7 @@ while [ "$count" != ${#command[@]} ]; do
   remedy_ulong
   remedy_strerror_r
   remedy_unknown_platform
+  remedy_removed_names
   remedy_cxx_library
   remedy_warnings
 done

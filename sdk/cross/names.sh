@@ -64,7 +64,7 @@ expand_word() {
 # read_makefiles MAKEFILE… : sets $all to their text and that of the files that they include, without comments.
 # Fails if an included file cannot be found. Asking make would run the makefiles' commands.
 read_makefiles() {
-  local pending=("$@") seen=' ' status=0 file text kind words word
+  local pending=("$@") seen=' ' status=0 file text kind words word path
   all=''
   while [ ${#pending[@]} -gt 0 ]; do
     file=${pending[0]} pending=("${pending[@]:1}")
@@ -78,10 +78,10 @@ read_makefiles() {
       words=${words//\$(wildcard /}
       for word in $words; do
         # A directory that only make can compute is mostly the makefile's own.
-        for word in $(expand_word "$word" "$all" | sed -E 's/^\$[({][[:alnum:]_]+[)}]\/?([[:alnum:]_./-]+\)?)$/\1/; s/^([^(]*)\)$/\1/'); do
-          if [ -f "$word" ]; then
-            pending+=("$word")
-          elif [[ $kind == include || $word == *'$'* ]]; then
+        for path in $(expand_word "$word" "$all" | sed -E 's/^\$[({][[:alnum:]_]+[)}]\/?([[:alnum:]_./-]+\)?)$/\1/; s/^([^(]*)\)$/\1/'); do
+          if [ -f "$path" ]; then
+            pending+=("$path")
+          elif [[ $kind == include || $path == *'$'* ]]; then
             status=1
           fi
         done

@@ -383,6 +383,8 @@ test('what only clang refuses needs no further attempts by hand', async (t) => {
     'keyword.cc': 'template <class S> int store(S slot) { return slot.template put(0); }\n',
     'attribute.cc': '__attribute__((noipa)) int one() { return 1; }\n',
     'constant.cc': 'int two(); struct S { constexpr int get() const { return two(); } };\n',
+    'removed.cc':
+      '#include <functional>\n#include <memory>\nstruct F : std::unary_function<int, int> {};\nstd::auto_ptr<F> f;\nstd::result_of<int (*())()>::type i;\n',
     'private.cc': 'class C { int unused_; };\n',
     'narrow.cc': 'long wide(long long x) { return long{x}; }\n',
   });
@@ -391,6 +393,7 @@ test('what only clang refuses needs no further attempts by hand', async (t) => {
   for (const words of [
     '-Wall -Werror keyword.cc attribute.cc private.cc',
     'constant.cc',
+    '-std=c++20 removed.cc',
     '-Werror=all private.cc',
   ]) {
     const { status, stderr } = await compile(words);

@@ -34,7 +34,7 @@ function targetFlags(): string[] {
 function wasmFlags(file: string): string[] {
   const sysroot = `${toolchain}/sysroot`;
   const target = [...targetFlags(), '-mgc'];
-  if (/\.cc$|^sdk\/kernel\/|^sdk\/libc\/iconv\/.*\.h$/.test(file)) {
+  if (/\.cc$|^sdk\/kernel\/|^sdk\/libc\/(iconv\/.*|openmp\/\w+)\.h$/.test(file)) {
     const directories = [`${sysroot}/include/c++/v1`, 'tools/lint/calls'];
     return [
       ...target,
@@ -94,6 +94,8 @@ function compilerFlags(file: string): string[] {
   // A part of <unistd.h>, which defines the macro.
   if (file.endsWith('/bits/syscall_overload.h'))
     return [...targetFlags(), '-xc++', '-D__IS_CLONE_SYSCALL=!'];
+  if (file === 'sdk/tests/programs/openmp.cc')
+    return ['-std=c++20', '-fopenmp', '-isystemsdk/libc/openmp/include'];
   if (file.startsWith('sdk/tests/libc/')) return targetFlags();
   if (file === 'sdk/tests/programs/wasi_libc.c') {
     return [...targetFlags(), '-D_GNU_SOURCE', `-isystem${toolchain}/runtime/include`];
@@ -109,6 +111,7 @@ function compilerFlags(file: string): string[] {
   if (file.startsWith('sdk/cross/')) language.push('-DHOOK="h"', '-DCLIENT="c"', '-DRUNNER="r"');
   // The machine's ffi.h must find our target's header.
   if (file.startsWith('ports/libffi/')) language.push('-Iports/libffi');
+  if (file === 'ports/boost/test_main.cc') language.push('-DBOOST_TEST_DYN_LINK');
   // A port's own programs see the libraries that `backtab port add` has installed.
   const prefix = file.startsWith('ports/') ? ['prefix/include'] : [];
   const libraries = ['llhttp', 'mbedtls/include', ...prefix].map(
