@@ -19,5 +19,7 @@ build() {
   # This version does not know that libc++ has removed std::unary_function.
   printf '#ifndef BOOST_NO_CXX98_FUNCTION_BASE\n#define BOOST_NO_CXX98_FUNCTION_BASE\n#endif\n' \
     >>"$stage/include/boost/config/stdlib/libcpp.hpp"
+  # Boost.Log's namespace would depend on whether a program expects the shared library.
+  echo '#define v2s_mt_posix v2_mt_posix' >>"$stage/include/boost/config/stdlib/libcpp.hpp"
   make -f "$port/libraries.mk" "port=$port" "stage=$stage"
 }

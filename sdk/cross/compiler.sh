@@ -131,11 +131,12 @@ remedy_warnings() {
   [[ ! " ${command[*]} " =~ \ -Werror=(all|extra|pedantic)\  ]] || has_werror=yes
   while [[ $rest =~ $named ]]; do
     name=${BASH_REMATCH[2]} rest=${rest#*"${BASH_REMATCH[0]}"}
+    [[ $name != constant-conversion || $messages != *"long long'"*'-Wconstant-conversion]'* ]] || continue
     case ${BASH_REMATCH[1]}$has_werror,$name in
       -Werror,no,* | *,non-pod-varargs) ;;
       *,implicit-function-declaration | *,implicit-int | *,int-conversion | *,incompatible-*) ;;
       *,return-type | *,return-mismatch) ;;
-      *,format | *,constant-conversion | *,integer-overflow | *,shift-count-overflow | *,c++11-narrowing) ;;
+      *,format | *,integer-overflow | *,shift-count-overflow | *,c++11-narrowing*) ;;
       *) [[ " ${command[*]} " == *" -Werror=$name "* ]] || add_options "-Wno-error=$name" ;;
     esac
   done
@@ -171,10 +172,10 @@ done
 
 # CMake adds .wasm to a program's name, which a project's scripts do not know. A link would be destroyed, with
 # the program, by a project that copies it to that name itself.
-if [[ $links == yes && $output == *.wasm && -f $output && -z ${BACKTAB_WORK-} && " $* " == *CMakeFiles/*.dir/* ]] &&
+if [[ $links == yes && $output =~ \.wasm(-[0-9.]+)?$ && -f $output && -z ${BACKTAB_WORK-} && " $* " == *CMakeFiles/*.dir/* ]] &&
   ! is_check; then
-  if [ ! -e "${output%.wasm}" ] || head -c 4 "${output%.wasm}" 2>/dev/null | cmp -s - <(printf '\0asm'); then
-    [ "$output" -ef "${output%.wasm}" ] || cp -f "$output" "${output%.wasm}"
+  if [ ! -e "${output%.wasm*}" ] || head -c 4 "${output%.wasm*}" 2>/dev/null | cmp -s - <(printf '\0asm'); then
+    [ "$output" -ef "${output%.wasm*}" ] || cp -f "$output" "${output%.wasm*}"
   fi
 fi
 

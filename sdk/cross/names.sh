@@ -65,6 +65,7 @@ expand_word() {
 # Fails if an included file cannot be found. Asking make would run the makefiles' commands.
 read_makefiles() {
   local pending=("$@") seen=' ' status=0 file text kind words word path
+  local dependencies='\.(d|dep|depend|P)[)}]*$|^\$[({][[:alnum:]_]*(DEP|[Dd]ep)[[:alnum:]_]*[)}]+$'
   all=''
   while [ ${#pending[@]} -gt 0 ]; do
     file=${pending[0]} pending=("${pending[@]:1}")
@@ -73,15 +74,15 @@ read_makefiles() {
     text=$(sed -e :a -e '/\\$/N; s/\\\n/ /; ta' -e 's/#.*//' <"$file" | tr -d '\r')
     all+=$text$'\n'
     while read -r kind words; do
-      # Lists of dependencies have no commands.
-      [[ ! $words =~ \.(d|dep|depend|P)([^[:alnum:]]|$)|[\(\{][[:alnum:]_]*(DEP|[Dd]ep) ]] || continue
       words=${words//\$(wildcard /}
       for word in $words; do
+        # Lists of dependencies have no commands.
+        [[ ! $word =~ $dependencies ]] || continue
         # A directory that only make can compute is mostly the makefile's own.
-        for path in $(expand_word "$word" "$all" | sed -E 's/^\$[({][[:alnum:]_]+[)}]\/?([[:alnum:]_./-]+\)?)$/\1/; s/^([^(]*)\)$/\1/'); do
+        for path in $(expand_word "$word" "$all" | sed -E 's,^\$[({][[:alnum:]_]+[)}]/?([[:alnum:]_./-]+\)?)$,\1,; s,^([^(]*)\)$,\1,'); do
           if [ -f "$path" ]; then
             pending+=("$path")
-          elif [[ $kind == include || $path == *'$'* ]]; then
+          elif [[ $kind == include || $path == *'$'* || $'\n'$all == *$'\n'"$path":* ]]; then
             status=1
           fi
         done
@@ -99,10 +100,10 @@ compiler_names_mean() {
   local all text is_whole=yes names=yes
   local calls_make='[({]MAKE[)}]|[[:blank:]@](c?make|ninja)([[:blank:]]|$)'
   read_makefiles "$@" || is_whole=no
-  text=$(grep -viE 'host|build_|_build|native' <<<"$all" || true)
+  text=$(grep -viE '^[^=]*(host|build_|_build|native)[[:alnum:]_]*[[:blank:]]*[:?+]?=' <<<"$all" || true)
   grep -vE '^[[:blank:]]*(CC|CXX|LD)[[:blank:]]*[:?]?=' <<<"$text" |
     grep -E "[=[:blank:]@]$compiler_name([[:blank:]]|\$)" >/dev/null || names=no
-  if [[ $is_whole == yes && -n $all ]] && ! grep -qE '\$[({](CC|CXX)[)}]' <<<"$text" &&
+  if [[ $is_whole == yes && -n $all ]] && ! grep -qE '\$[({](CC|CXX|(COMPILE|LINK)\.[[:alpha:]]+)[)}]' <<<"$text" &&
     { [ $names = yes ] || ! grep -qE "$calls_make|=[[:blank:]]*$compiler_name" <<<"$all"; }; then
     echo target
   elif [[ $is_whole,$names == yes,no ]] && ! grep -qE "$calls_make" <<<"$all"; then

@@ -132,7 +132,7 @@ wrap_make() {
   find_makefiles "$@"
   redirect_linkers
   if is_configured; then exec make "$@"; fi
-  case $({ cd "$directory" && compiler_names_mean "${makefiles[@]}"; } </dev/null 2>/dev/null) in
+  case $({ export LC_ALL=C && cd "$directory" && compiler_names_mean "${makefiles[@]}"; } </dev/null 2>/dev/null) in
     generators) ;;
     # Without the ability to run programs, the names are not redirected.
     target) redirect_compilers && export BACKTAB_NOTES_NATIVE=1 ;;

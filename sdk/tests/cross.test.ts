@@ -366,6 +366,8 @@ test('a build that names gcc or ld may do so in included makefiles', async (t) =
     'variable.mk': 'MK := mk\ninclude $(MK)/settings.mk \\\n  ${MK}/r*.mk\n',
     'computed.mk': `include $(shell echo mk/settings.mk | tr x y)\n${rule}`,
     'both.mk': `${rule}include mk/objects.mk\n`,
+    'deep.mk': `${rule}DEPTH = mk\ninclude $(DEPTH)/objects.mk $(DEPS)\n`,
+    'folder.mk': `${rule}other:\n\t$(CC) -c size.c \\\n -o $(BUILD_DIR)/size.o\n`,
     'generator.mk': 'all:\n\t$(HOSTCC) size.c && ./a.out\ninclude mk/objects.mk\n',
   });
   const make = async (name: string): Promise<unknown[]> => {
@@ -374,7 +376,8 @@ test('a build that names gcc or ld may do so in included makefiles', async (t) =
   };
   for (const name of ['plain', 'variable'])
     assert.deepEqual(await make(name), [name, '4\n', false]);
-  for (const name of ['computed', 'both']) assert.deepEqual(await make(name), [name, '8\n', true]);
+  for (const name of ['computed', 'both', 'deep', 'folder'])
+    assert.deepEqual(await make(name), [name, '8\n', true]);
   assert.deepEqual(await make('generator'), ['generator', '8\n', false]);
 });
 
@@ -385,8 +388,9 @@ test('what only clang refuses needs no further attempts by hand', async (t) => {
     'constant.cc': 'int two(); struct S { constexpr int get() const { return two(); } };\n',
     'removed.cc':
       '#include <functional>\n#include <memory>\nstruct F : std::unary_function<int, int> {};\nstd::auto_ptr<F> f;\nstd::result_of<int (*())()>::type i;\n',
-    'private.cc': 'class C { int unused_; };\n',
+    'private.cc': 'class C { int unused_; };\nchar c = 200;\n',
     'narrow.cc': 'long wide(long long x) { return long{x}; }\n',
+    'constant64.cc': 'long ms = 1700000000000;\n',
   });
   const compile = (words: string) =>
     run(launcher, ['env', 'sh', '-c', `$CXX -c ${words}`], { cwd, env });
@@ -400,6 +404,7 @@ test('what only clang refuses needs no further attempts by hand', async (t) => {
     assert.equal(status, 0, stderr);
   }
   assert.match((await compile('-Werror narrow.cc')).stderr, /error: .* cannot be narrowed/);
+  assert.match((await compile('-Werror constant64.cc')).stderr, /error: implicit conversion/);
   const named = await compile('-Wall -Werror -Werror=unused-private-field private.cc');
   assert.match(named.stderr, /error: private field/);
 });

@@ -17,6 +17,7 @@ inline constexpr pthread_mutex_t kRecursiveMutex = {{{PTHREAD_MUTEX_RECURSIVE}}}
 // The threads of a parallel region, if it has several.
 struct Team {
   pthread_barrier_t barrier;
+  pthread_mutex_t reduction;
   // The variables of a copyprivate clause.
   void* copied;
 };

@@ -74,6 +74,9 @@ void omp_get_schedule(omp_sched_t* kind, int* chunk_size) {
   *chunk_size = Self().chunk_size;
 }
 
+// Idle threads cost no time, and a child process starts its own.
+int omp_pause_resource_all(omp_pause_resource_t) { return 0; }
+
 int omp_get_cancellation() { return 0; }
 int omp_get_max_task_priority() { return 0; }
 omp_proc_bind_t omp_get_proc_bind() { return omp_proc_bind_false; }

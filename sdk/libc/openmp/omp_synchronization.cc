@@ -55,12 +55,12 @@ void __kmpc_copyprivate(void*, int, size_t, void* variables, void (*copy)(void* 
 }
 
 int __kmpc_reduce_nowait(void*, int, int, size_t, void*, void*, void*) {
-  if (Self().active_level > 0) pthread_mutex_lock(&exclusion);
+  if (Team* const team = Self().team) pthread_mutex_lock(&team->reduction);
   return kReduceUnderLock;
 }
 
 void __kmpc_end_reduce_nowait(void*, int, void*) {
-  if (Self().active_level > 0) pthread_mutex_unlock(&exclusion);
+  if (Team* const team = Self().team) pthread_mutex_unlock(&team->reduction);
 }
 
 int __kmpc_reduce(void*, int, int, size_t, void*, void*, void*) {

@@ -94,6 +94,11 @@ void* __kmpc_omp_task_alloc(void*, int, int flags, size_t task_size, size_t shar
   return task;
 }
 
+void* __kmpc_omp_target_task_alloc(void*, int, int flags, size_t task_size, size_t shared_size,
+                                   int (*body)(int, Task*), int64_t) {
+  return __kmpc_omp_task_alloc(nullptr, 0, flags, task_size, shared_size, body);
+}
+
 int __kmpc_omp_task(void*, int, void* task) {
   Submit(static_cast<Task*>(task));
   return 0;

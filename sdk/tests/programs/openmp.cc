@@ -81,8 +81,8 @@ void Sharing() {
   omp_init_nest_lock(&lock);
 #pragma omp parallel private(outer) firstprivate(copy) reduction(+ : sections, masters, unequal)
   {
-    outer = 1;
-    unequal += copy++ != 8;
+    outer = copy++;
+    unequal += outer != 8;
 #pragma omp single copyprivate(outer)
     outer = 99;
     unequal += outer != 99;
@@ -156,7 +156,7 @@ void Teams() {
 #pragma omp parallel num_threads(3)
   CHECK(per_thread == 10 * omp_get_thread_num() + 3 && omp_in_parallel());
   CHECK(parts == std::vector({3, 13, 23}));
-#pragma omp parallel num_threads(3) if (parts.empty())
+#pragma omp parallel num_threads(3) if (parts[0] == 0)
   CHECK(omp_get_level() == 1 && !omp_in_parallel());
 
   omp_set_max_active_levels(2);
@@ -170,7 +170,14 @@ void Teams() {
   int total = 0;
 #pragma omp target teams distribute parallel for reduction(+ : total) map(tofrom : total)
   for (int i = 0; i < 10; ++i) total += i;
-  CHECK(total == 45);
+#pragma omp parallel
+#pragma omp single
+#pragma omp target nowait map(tofrom : total)
+  ++total;
+#pragma omp critical
+#pragma omp parallel num_threads(3) reduction(+ : total)
+  ++total;
+  CHECK(total == 49);
 }
 
 }  // namespace
