@@ -188,7 +188,8 @@ for (const seed of seeds(scaled(1, 3))) {
       }
       const expected = describeBlocks(model.read('blocks', undefined));
       assert.equal(describeBlocks(await logged.read('blocks')), expected);
-      if (sequence === 5) machine.log.wait(60);
+      // A log that has found no space at its start is tried again later.
+      if (sequence % 20 === 5) machine.log.wait(60);
       if (random.below(6) === 0) await new Promise((resolve) => setTimeout(resolve, 1));
     }
     await logged.close();
