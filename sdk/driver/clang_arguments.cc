@@ -49,6 +49,10 @@ void AppendCompileOptions(const Configuration& configuration, const CommandLine&
       "extern void __save_registers(void)__asm(\"__save_registers\");__save_registers();})");
   // See earlier_objects.h.
   Append(list, {"-Xclang", "-mlink-bitcode-file", "-Xclang", configuration.runtime + "/mark.bc"});
+  if (command.glibc_behavior) {
+    Append(list,
+           {"-Xclang", "-mlink-bitcode-file", "-Xclang", configuration.runtime + "/glibc_mark.bc"});
+  }
   // Assertions in headers name their file; programs must not depend on where those are.
   for (const std::string& directory :
        {configuration.sysroot, configuration.runtime, configuration.prefix}) {

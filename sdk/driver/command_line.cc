@@ -334,6 +334,8 @@ class Parser {
       result_.warns_of_narrow_long = argument == "-Wnarrow-long";
     } else if (argument == "-funprototyped-calls") {
       // Accepted for the builds that pass it. The driver always finds such calls.
+    } else if (argument == "-fglibc-behavior" || argument == "-fno-glibc-behavior") {
+      result_.glibc_behavior = argument == "-fglibc-behavior";
     } else if (argument == "-fprocesses") {
       result_.processes = Processes::kAlways;
     } else if (argument == "-fno-processes") {

@@ -73,6 +73,8 @@ struct CommandLine {
   bool vectorizes_loops = false;
   // True after --cache-headers.
   bool caches_headers = false;
+  // True after -fglibc-behavior.
+  bool glibc_behavior = false;
   Processes processes = Processes::kIfUsed;
   PassSwitches passes;
   Sanitizers sanitizers;

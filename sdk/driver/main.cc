@@ -31,6 +31,7 @@
 #include "configuration.h"
 #include "earlier_objects.h"
 #include "failing_calls.h"
+#include "glibc_behavior.h"
 #include "header_cache.h"
 #include "input_order.h"
 #include "invalid_code.h"
@@ -38,7 +39,7 @@
 #include "link_step.h"
 #include "lto_check.h"
 #include "narrow_long.h"
-#include "own_assert_names.h"
+#include "own_names.h"
 #include "placement.h"
 #include "response_file.h"
 #include "shared_archives.h"
@@ -176,7 +177,7 @@ class Driver {
   int RunCompiler(const Job& job, const JobRunner& run) {
     return RunWithNarrowLongWarnings(job, added_warnings_, temporary_,
                                      [&](const Job& command, const std::string& file) {
-                                       return RunWithOwnAssertNames(command, file, temporary_, run);
+                                       return RunWithOwnNames(command, file, temporary_, run);
                                      });
   }
 
@@ -216,7 +217,7 @@ class Driver {
 
   int Compile(const CommandLine& command) {
     std::vector<std::string> clang = ClangArguments(mode_, configuration_, command, "", "", "");
-    // A check of syntax may need a second attempt for each source; see own_assert_names.h.
+    // A check of syntax may need a second attempt for each source; see own_names.h.
     const bool needs_jobs =
         command.may_generate_code || ((!configuration_.single_process.empty() ||
                                        std::ranges::count(clang, "-fsyntax-only") > 0) &&
@@ -318,6 +319,7 @@ class Driver {
     const std::string references = (temporary_ / "references").string();
     MakeDirectory(temporary_ / "core");
     links_program_ = command.action == Action::kLink;
+    wants_glibc_behavior_ = command.glibc_behavior;
 
     // Like other linkers: no stale output survives a link that fails.
     if (IsFile(command.output)) Remove(command.output);
@@ -446,6 +448,8 @@ class Driver {
     std::string problem = shared.Prepare(arguments);
     if (!problem.empty()) return Fail(problem);
     linked_files_ = InputFiles(arguments, Libraries());
+    if (links_program_ && (wants_glibc_behavior_ || AsksForGlibcBehavior(linked_files_, ReadFile)))
+      AddGlibcVariants(arguments, configuration_.runtime);
     if (HasBitcode(linked_files_)) lto_linker_.emplace(configuration_, temporary_, PlainRunner());
     const std::string messages = (temporary_ / "messages").string();
     int status = RunLinkerUntilComplete(arguments, messages);
@@ -614,6 +618,7 @@ class Driver {
   std::map<std::string, std::string> sources_;
   bool verbose_ = false;
   bool links_program_ = false;
+  bool wants_glibc_behavior_ = false;
 };
 
 }  // namespace

@@ -33,6 +33,7 @@ kernel_flags := $(cpp_flags) -Os -DNDEBUG -fno-exceptions -fno-rtti -fno-threads
   '-D_LIBCPP_VERBOSE_ABORT(...)=__builtin_trap()' -D_LIBCPP_REMOVE_TRANSITIVE_INCLUDES
 
 simd_sources := $(sort $(wildcard sdk/libc/string/simd/*.c))
+glibc_sources := $(sort $(wildcard sdk/libc/glibc/*.c))
 libc_sources := $(sort $(wildcard sdk/libc/*/*.c sdk/libc/*/*.cc sdk/libc/*/*.S) $(simd_sources))
 kernel_sources := $(shell find sdk/kernel/ \( -name '*.cc' -o -name '*.S' \) \
   -not -name '*_test.cc' -not -path '*/testing/*' | sort)
@@ -42,6 +43,7 @@ headers := $(shell find $(includes) /dev/null -type f | sort)
 object = $(word 2,$(subst /, ,$1))/$(subst /,.,$(patsubst sdk/$(word 2,$(subst /, ,$1))/%,%,$(basename $1))).o
 libc_objects := $(foreach source,$(libc_sources),$(call object,$(source)))
 simd_objects := $(foreach source,$(simd_sources),$(call object,$(source)))
+glibc_objects := $(foreach source,$(glibc_sources),$(call object,$(source)))
 kernel_objects := $(foreach source,$(kernel_sources),$(call object,$(source)))
 $(foreach source,$(libc_sources) $(kernel_sources),$(eval $(call object,$(source)): $(source)))
 source = $(firstword $(filter $(libc_sources) $(kernel_sources),$^))
@@ -55,11 +57,11 @@ endef
 $(eval $(call remember,libc,$(libc_sources)))
 $(eval $(call remember,kernel,$(kernel_sources)))
 $(eval $(call remember,headers,$(headers)))
-$(shell mkdir -p libc kernel $(out)/gate $(out)/reactor $(out)/shared $(out)/simd)
+$(shell mkdir -p libc kernel $(out)/gate $(out)/glibc $(out)/reactor $(out)/shared $(out)/simd)
 
-runtime: headers.copied $(addprefix $(out)/,libc.a simd/libc.a libkernel.a libmissing.a libwasi.a \
+runtime: headers.copied $(addprefix $(out)/,libc.a simd/libc.a glibc/libc.a libkernel.a libmissing.a libwasi.a \
     gate/libkernel.a shared/libkernel.a libprocesses.a libsimulation.a processes_type.o \
-    crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc \
+    crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc glibc_mark.bc \
     reactor/crt1.o reactor.o reactor_main.o)
 
 # ---- The first build ----
@@ -158,12 +160,15 @@ libc/misc.syscall.o: calls.checked
 # A source replaces musl's of the same base name.
 $(out)/libc.a: $(libc_objects) libc.list
 	cp sysroot/src/musl.a libc.a
-	$(ar) dS libc.a $(addsuffix .o,$(basename $(notdir $(filter-out $(simd_sources),$(libc_sources)))))
-	$(ar) qs libc.a $(filter-out $(simd_objects),$(libc_objects))
+	$(ar) dS libc.a $(addsuffix .o,$(basename $(notdir $(filter-out $(simd_sources) $(glibc_sources),$(libc_sources)))))
+	$(ar) qs libc.a $(filter-out $(simd_objects) $(glibc_objects),$(libc_objects))
 	mv libc.a $@
 
-# The driver puts it before the other. The rewriter knows the C library by the archive's name.
+# The driver puts these before the other. The rewriter knows the C library by the archive's name.
 $(out)/simd/libc.a: $(simd_objects) libc.list
+	$(archive)
+
+$(out)/glibc/libc.a: $(glibc_objects) libc.list
 	$(archive)
 
 headers.copied: $(headers) headers.list
@@ -190,7 +195,7 @@ $(out)/libsimulation.a: checked_heap.o
 $(out)/terminate.o: sdk/runtime/terminate.cc $(rules)
 	$(clang) $(cpp_flags) -O2 -fwasm-exceptions -c $< -o $@
 
-$(out)/mark.bc: sdk/runtime/mark.ll
+$(out)/%.bc: sdk/runtime/%.ll
 	$(clang) $(target) -w -emit-llvm -c $< -o $@
 
 # The status of exit-with-code needs a component type, too.

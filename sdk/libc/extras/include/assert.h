@@ -2,7 +2,7 @@
 
    A program that was ported to musl may have these names itself. Its own macro replaces ours, and
    clang does not warn of that after push_macro. Its own function is an error, after which the
-   driver compiles again with BACKTAB_OWN_ASSERT_NAMES (sdk/driver/own_assert_names.h). */
+   driver compiles again with BACKTAB_OWN_ASSERT_NAMES (sdk/driver/own_names.h). */
 #include_next <assert.h>
 
 #ifndef BACKTAB_OWN_ASSERT_NAMES

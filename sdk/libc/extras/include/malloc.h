@@ -21,6 +21,7 @@ struct mallinfo mallinfo(void);
 struct mallinfo2 mallinfo2(void);
 int malloc_trim(size_t);
 void *reallocarray(void *, size_t, size_t);
+#include <bits/glibc/mallopt.h>
 
 #ifdef __cplusplus
 }

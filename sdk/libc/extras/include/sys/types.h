@@ -33,6 +33,7 @@ typedef suseconds_t __suseconds_t;
 typedef time_t __time_t;
 typedef uid_t __uid_t;
 typedef off_t __off64_t;
+#include <bits/glibc/loff_t.h>
 #endif
 
 #endif

@@ -1,0 +1,3 @@
+#include "behavior.h"
+
+const bool __glibc_behavior = false;

@@ -1,0 +1,106 @@
+/** Builds and runs a test, natively with glibc or on backtab, with the same clang. */
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { mallocTuning } from '../../../builder/malloc-tuning.ts';
+import { backtabCommand } from '../../../release/installed.ts';
+import { isolated, isolatedUser } from '../../support/isolation.ts';
+import { drivers, root, run, runOk } from '../../support/sdk.ts';
+import { work, type Suite, type Test } from './suite.ts';
+
+export interface System {
+  readonly name: string;
+  readonly cc: readonly string[];
+  readonly cxx: readonly string[];
+  /** The words that run a shell command in `folder` below `home`. */
+  shell(home: string, folder: string): string[];
+}
+
+export interface Outcome {
+  readonly stage: 'does not build' | 'fails' | 'passes';
+  readonly output: string;
+}
+
+const TIMEOUT_SECONDS = 240;
+const environment = ['LC_ALL=C', 'USER=user'];
+const llvm = join(root, '.toolchain/llvm/bin');
+
+export const native: System = {
+  name: 'native',
+  cc: [join(llvm, 'clang'), '-fuse-ld=lld'],
+  cxx: [join(llvm, 'clang++'), '-fuse-ld=lld'],
+  // With LOCPATH the counts do not depend on the locales that the machine has.
+  shell: (home, folder) => [
+    ...isolatedUser,
+    ...['timeout', '-s', 'KILL', String(TIMEOUT_SECONDS), 'env', '-i', '-C', join(home, folder)],
+    ...[...environment, 'PATH=/bin', `HOME=${home}`, 'LOCPATH=/nonexistent', 'sh', '-c'],
+  ],
+};
+
+const bin = join(root, 'build/ports/bin');
+
+export const backtab: System = {
+  name: 'backtab',
+  cc: [drivers.cc, '-fglibc-behavior'],
+  cxx: [drivers.cxx, '-fglibc-behavior'],
+  shell: (home, folder) => [
+    ...isolated,
+    ...[backtabCommand, 'run', '--runtime', 'node', '--timeout', String(TIMEOUT_SECONDS)],
+    ...['--dir', `/bin=${bin}`, '--dir', `/work=${home}`, '--cwd', `/work/${folder}`],
+    ...[...environment, 'PATH=/bin', 'HOME=/work'].flatMap((each) => ['--env', each]),
+    ...[join(bin, 'sh'), '-c'],
+  ],
+};
+
+/** Without built-in functions, every call reaches the library. */
+const options = ['-O1', '-fno-builtin', '-Wno-everything'];
+
+function compile(words: readonly string[], args: readonly string[]): ReturnType<typeof run> {
+  const [command = '', ...first] = words;
+  return run(command, [...first, ...options, ...args], { env: mallocTuning });
+}
+
+const libraryOf = (system: System, suite: Suite): string => join(work, system.name, `${suite.name}.a`);
+
+export async function buildSupport(system: System, suite: Suite): Promise<void> {
+  const library = libraryOf(system, suite);
+  if (existsSync(library)) return;
+  const directory = mkdtempSync(join(tmpdir(), 'backtab-glibc-'));
+  const objects = [];
+  for (const source of suite.support) {
+    const object = join(directory, `${basename(source, '.c')}.o`);
+    const { status, stderr } = await compile(system.cc, [...suite.options, '-c', source, '-o', object]);
+    if (status === 0) objects.push(object);
+    else if (process.env['DEBUG']) console.log(stderr.slice(0,500));
+  }
+  mkdirSync(dirname(library), { recursive: true });
+  await runOk(join(llvm, 'llvm-ar'), ['rcs', `${library}.new`, ...objects]);
+  renameSync(`${library}.new`, library);
+  rmSync(directory, { recursive: true });
+}
+
+export async function attempt(system: System, suite: Suite, test: Test): Promise<Outcome> {
+  const home = mkdtempSync(join(tmpdir(), 'backtab-glibc-'));
+  const folder = dirname(test.name);
+  try {
+    mkdirSync(join(home, folder));
+    for (const [name, args] of Object.entries(test.programs)) {
+      const { status, stderr } = await compile(
+        args.some((word) => word.endsWith('.cc')) ? system.cxx : system.cc,
+        [...suite.options, ...args, libraryOf(system, suite), '-lm', '-o', join(home, folder, name)],
+      );
+      if (status !== 0) return { stage: 'does not build', output: stderr };
+    }
+    for (const [name, path] of Object.entries(test.files))
+      cpSync(path, join(home, folder, name), { recursive: true });
+    await runOk('chmod', ['-R', 'a+rwX', home]);
+    const [command = '', ...args] = system.shell(home, folder);
+    const { status, stdout, stderr } = await run(command, [...args, `exec </dev/null; ${test.command}`]);
+    const output = `${stdout}${stderr}status ${status}\n`;
+    return { stage: status === 0 ? 'passes' : 'fails', output };
+  } finally {
+    // Tests leave directories that are too deep or too closed for rmSync.
+    spawnSync('sh', ['-c', 'chmod -R u+rwX "$0"; rm -rf "$0"', home]);
+  }
+}
