@@ -50,6 +50,7 @@ void AppendCompileOptions(const Configuration& configuration, const CommandLine&
   // See earlier_objects.h.
   Append(list, {"-Xclang", "-mlink-bitcode-file", "-Xclang", configuration.runtime + "/mark.bc"});
   if (command.glibc_behavior) {
+    list.push_back("-DBACKTAB_GLIBC_BEHAVIOR");
     Append(list,
            {"-Xclang", "-mlink-bitcode-file", "-Xclang", configuration.runtime + "/glibc_mark.bc"});
   }

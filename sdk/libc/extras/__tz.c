@@ -10,7 +10,9 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 
+#include "../behavior/behavior.h"
 #include "libc.h"
+#include "lock.h"
 #include "syscall.h"
 
 static const struct {
@@ -104,6 +106,8 @@ static const char *Setting(void) {
 #define getenv(name) Setting()
 #define __map_file ReadFile
 #define __munmap(bytes, size) __libc_free(bytes)
-// tm_to_tzname.c replaces it.
-#define __tm_to_tzname __tm_to_checked_tzname
+// In glibc, a zone without summer time has its one name twice.
+#undef UNLOCK
+#define UNLOCK(lock) \
+  (__glibc_behavior && __tzname[1] && !*__tzname[1] && (__tzname[1] = __tzname[0]), __unlock(lock))
 #include "src/time/__tz.c"  // NOLINT(bugprone-suspicious-include)

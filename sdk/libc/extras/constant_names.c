@@ -35,6 +35,7 @@ static const char *const signals[] = {
 // clang-format on
 
 weak const char *strerrorname_np(int error) {
+  if (error == ENOTCAPABLE) return "ENOTCAPABLE";
   return (size_t)error < sizeof errors / sizeof *errors ? errors[error] : NULL;
 }
 

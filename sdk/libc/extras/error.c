@@ -44,8 +44,10 @@ void error_at_line(int status, int number, const char *file, unsigned line, cons
       strcmp(file, last_file) == 0) {
     return;
   }
-  last_file = file;
-  last_line = line;
+  if (error_one_per_line) {
+    last_file = file;
+    last_line = line;
+  }
   va_list arguments;
   va_start(arguments, format);
   Print(status, number, file, line, format, arguments);

@@ -21,17 +21,17 @@ struct Decimal {
   bool is_truncated;
 };
 
-static inline unsigned Peek(const char *at, const char *limit) {
-  return at == limit ? 0 : (unsigned char)*at;
+static inline unsigned Peek(const char *at) {
+  return (unsigned char)*at;
 }
 
-static inline const char *ReadSign(const char *at, const char *limit, bool *is_negative) {
-  *is_negative = Peek(at, limit) == '-';
-  return at + (*is_negative || Peek(at, limit) == '+');
+static inline const char *ReadSign(const char *at, bool *is_negative) {
+  *is_negative = Peek(at) == '-';
+  return at + (*is_negative || Peek(at) == '+');
 }
 
-static inline const char *ReadDigits(const char *at, const char *limit, struct Decimal *number) {
-  for (unsigned digit; (digit = Peek(at, limit) - '0') < 10; ++at) {
+static inline const char *ReadDigits(const char *at, struct Decimal *number) {
+  for (unsigned digit; (digit = Peek(at) - '0') < 10; ++at) {
     if (number->digits < UINT64_MAX / 10) {
       number->digits = 10 * number->digits + digit;
     } else {
@@ -42,25 +42,25 @@ static inline const char *ReadDigits(const char *at, const char *limit, struct D
   return at;
 }
 
-static const char *ReadExponent(const char *at, const char *limit, struct Decimal *number) {
+static const char *ReadExponent(const char *at, struct Decimal *number) {
   bool is_negative;
   struct Decimal exponent = {0};
-  const char *const start = ReadSign(at, limit, &is_negative);
-  const char *const end = ReadDigits(start, limit, &exponent);
+  const char *const start = ReadSign(at, &is_negative);
+  const char *const end = ReadDigits(start, &exponent);
   if (end == start || exponent.digits > kLargestExponent) return NULL;
   number->exponent += is_negative ? -(int)exponent.digits : (int)exponent.digits;
   return end;
 }
 
-static const char *ReadNumber(const char *start, const char *limit, struct Decimal *number) {
-  const char *const point = ReadDigits(start, limit, number);
-  const char *const fraction = point + (Peek(point, limit) == '.');
-  const char *const end = ReadDigits(fraction, limit, number);
-  const unsigned letter = Peek(end, limit) | 0x20;
+static const char *ReadNumber(const char *start, struct Decimal *number) {
+  const char *const point = ReadDigits(start, number);
+  const char *const fraction = point + (Peek(point) == '.');
+  const char *const end = ReadDigits(fraction, number);
+  const unsigned letter = Peek(end) | 0x20;
   if ((point == start && end == fraction) || letter == 'x' || end - start > kLongestText)
     return NULL;
   number->exponent -= (int)(end - fraction);
-  return letter == 'e' ? ReadExponent(end + 1, limit, number) : end;
+  return letter == 'e' ? ReadExponent(end + 1, number) : end;
 }
 
 // Rounding twice is wrong only if the first result lies midway between two floats.
@@ -85,12 +85,12 @@ static double Round(struct Decimal number, bool is_float) {
   return value;
 }
 
-const char *__parse_decimal(const char *text, const char *limit, bool is_float, double *result) {
-  while (isspace((int)Peek(text, limit))) ++text;
+const char *__parse_decimal(const char *text, bool is_float, double *result) {
+  while (isspace((int)Peek(text))) ++text;
   bool is_negative;
   struct Decimal number = {0};
-  const char *const end = ReadNumber(ReadSign(text, limit, &is_negative), limit, &number);
-  if (!end || end == limit) return NULL;
+  const char *const end = ReadNumber(ReadSign(text, &is_negative), &number);
+  if (!end) return NULL;
   const double value = Round(number, is_float);
   *result = is_negative ? -value : value;
   return isnan(value) ? NULL : end;

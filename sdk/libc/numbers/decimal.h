@@ -9,9 +9,10 @@
 // The precisions of musl's __floatscan.
 enum { kFloat, kDouble, kLongDouble };
 
-// Returns the end of the number, or null if musl has to convert it. The character after the number
-// must lie before `limit`, which is null for a string. Nothing beyond that character is read.
-hidden const char *__parse_decimal(const char *text, const char *limit, bool is_float,
-                                   double *result);
+// Returns the end of the number, or null if musl has to convert it.
+hidden const char *__parse_decimal(const char *text, bool is_float, double *result);
+
+// For scanf, which must not call a program's own strtod.
+hidden void __store_float(void *target, int precision, const char *text);
 
 #endif  // BACKTAB_LIBC_NUMBERS_DECIMAL_H_

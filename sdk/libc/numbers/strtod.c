@@ -26,7 +26,7 @@ __attribute__((noinline)) static double ConvertSlowly(const char *text, char **e
 
 static double Convert(const char *text, char **end, bool is_float) {
   double value;
-  const char *const after = __parse_decimal(text, NULL, is_float, &value);
+  const char *const after = __parse_decimal(text, is_float, &value);
   if (!after) return ConvertSlowly(text, end, is_float);
   if (end) *end = (char *)after;
   return value;
@@ -36,4 +36,14 @@ double strtod(const char *restrict text, char **restrict end) { return Convert(t
 
 float strtof(const char *restrict text, char **restrict end) {
   return (float)Convert(text, end, true);
+}
+
+void __store_float(void *target, int precision, const char *text) {
+  if (precision == kFloat) {
+    *(float *)target = (float)Convert(text, NULL, true);
+  } else if (precision == kDouble) {
+    *(double *)target = Convert(text, NULL, false);
+  } else {
+    *(long double *)target = strtox(text, NULL, kLongDouble);
+  }
 }

@@ -45,8 +45,11 @@ static inline void DestroyThreadLocals(void) {
   if (__thread_local_destructor) __thread_local_destructor();
 }
 
-// A word of a read-write lock that musl does not use: the thread that last locked it for writing.
+// Words of a read-write lock that musl does not use: the thread that last locked it for writing,
+// whether it prefers writers, and if so, how many of them wait.
 #define _rw_writer __u.__i[3]
+#define _rw_prefers_writers __u.__i[4]
+#define _rw_waiting_writers __u.__vi[5]
 
 static inline int IsWriter(const pthread_rwlock_t *lock) {
   return (lock->_rw_lock & INT_MAX) == INT_MAX && lock->_rw_writer == __pthread_self()->tid;

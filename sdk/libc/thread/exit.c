@@ -44,7 +44,11 @@ int __cxa_thread_atexit_impl(void (*function)(void *), void *object, void *libra
   return 0;
 }
 
+// For on_exit.
+hidden int __exit_status;
+
 _Noreturn void exit(int status) {
+  __exit_status = status;
   DestroyThreadLocals();
   Exit(status);
 }

@@ -9,5 +9,11 @@ static int Lock(pthread_rwlock_t *restrict lock, const struct timespec *restrict
 // musl would let the writer wait for itself.
 int __pthread_rwlock_timedwrlock(pthread_rwlock_t *restrict lock,
                                  const struct timespec *restrict time) {
-  return IsWriter(lock) ? EDEADLK : Lock(lock, time);
+  if (IsWriter(lock)) return EDEADLK;
+  if (!lock->_rw_prefers_writers) return Lock(lock, time);
+  a_inc(&lock->_rw_waiting_writers);
+  const int error = Lock(lock, time);
+  if (a_fetch_add(&lock->_rw_waiting_writers, -1) == 1)
+    __wake(&lock->_rw_waiting_writers, -1, lock->_rw_shared ^ FUTEX_PRIVATE);
+  return error;
 }

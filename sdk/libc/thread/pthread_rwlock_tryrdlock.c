@@ -7,5 +7,5 @@ static int Try(pthread_rwlock_t *lock);
 
 int __pthread_rwlock_tryrdlock(pthread_rwlock_t *lock) {
   UseTurnForLock(lock, lock->_rw_lock, lock->_rw_waiters);
-  return Try(lock);
+  return lock->_rw_waiting_writers > 0 ? EBUSY : Try(lock);
 }

@@ -6,6 +6,8 @@
 #ifndef BACKTAB_DIRENT_H
 #define BACKTAB_DIRENT_H
 
+#include <bits/glibc/name_lengths.h>
+
 #ifdef __cplusplus
 extern "C" {
 #endif

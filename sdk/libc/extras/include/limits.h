@@ -4,6 +4,10 @@
 #ifndef BACKTAB_LIMITS_H
 #define BACKTAB_LIMITS_H
 
+#ifdef __BACKTAB_USE_C23
+#include <bits/glibc/widths.h>
+#endif
+
 #ifndef PIPE_BUF
 #define PIPE_BUF 4096
 #endif

@@ -1,5 +1,7 @@
 /* Adds to musl's <signal.h> what glibc's has. */
 #include <bits/whole_header.h>
+/* The registers in mcontext_t have the name that they have on x86. */
+#define __gregs gregs
 #include_next <signal.h>
 #pragma pop_macro("_BSD_SOURCE")
 
@@ -20,6 +22,7 @@ extern "C" {
 #ifdef _GNU_SOURCE
 int pthread_sigqueue(pthread_t, int, const union sigval);
 int tgkill(pid_t, pid_t, int);
+#include <bits/glibc/registers.h>
 #endif
 
 #ifdef __cplusplus

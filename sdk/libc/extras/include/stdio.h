@@ -4,6 +4,10 @@
 #ifndef BACKTAB_STDIO_H
 #define BACKTAB_STDIO_H
 
+#ifndef _PRINTF_NAN_LEN_MAX
+#define _PRINTF_NAN_LEN_MAX 4
+#endif
+
 /* For strict modes of C. C++ always has _GNU_SOURCE. */
 #if !defined(_GNU_SOURCE) && !defined(_BSD_SOURCE) && !defined(__cplusplus)
 #define L_ctermid 20

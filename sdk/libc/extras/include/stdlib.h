@@ -44,10 +44,18 @@ unsigned arc4random_uniform(unsigned);
 long long strtoq(const char *, char **, int);
 unsigned long long strtouq(const char *, char **, int);
 int rpmatch(const char *);
+#include <bits/glibc/on_exit.h>
+#include <bits/glibc/random_r.h>
+#include <bits/glibc/drand48_r.h>
 #endif
 
 #ifdef _GNU_SOURCE
 char *canonicalize_file_name(const char *);
+#include <bits/glibc/strtol_l.h>
+#endif
+
+#ifdef __BACKTAB_USE_C23
+#include <bits/glibc/strfromd.h>
 #endif
 
 #ifdef __cplusplus

@@ -14,6 +14,9 @@ const char *sigabbrev_np(int);
 const char *sigdescr_np(int);
 const char *strerrordesc_np(int);
 const char *strerrorname_np(int);
+int __memcmpeq(const void *, const void *, size_t);
+#include <bits/glibc/memfrob.h>
+#include <bits/glibc/strfry.h>
 
 /* This one leaves its argument alone. <libgen.h> has POSIX's. */
 #ifndef basename

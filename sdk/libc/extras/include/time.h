@@ -30,6 +30,10 @@ extern "C" {
 time_t timelocal(struct tm *);
 #endif
 int timespec_getres(struct timespec *, int);
+#ifdef _GNU_SOURCE
+#include <bits/glibc/getdate_r.h>
+#include <bits/glibc/strptime_l.h>
+#endif
 
 #ifdef __cplusplus
 }

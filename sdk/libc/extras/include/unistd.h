@@ -40,6 +40,7 @@ long syscall(long __number, ...) __asm__("__clone_syscall")
 
 #ifdef _GNU_SOURCE
 int close_range(unsigned, unsigned, int);
+#include <bits/glibc/execveat.h>
 #else
 int eaccess(const char *, int);
 int euidaccess(const char *, int);

@@ -1,0 +1,11 @@
+#ifndef BACKTAB_OWN_PAYLOADS
+double getpayload(const double *);
+float getpayloadf(const float *);
+long double getpayloadl(const long double *);
+int setpayload(double *, double);
+int setpayloadf(float *, float);
+int setpayloadl(long double *, long double);
+int setpayloadsig(double *, double);
+int setpayloadsigf(float *, float);
+int setpayloadsigl(long double *, long double);
+#endif

@@ -1,0 +1,4 @@
+#ifndef BACKTAB_OWN_SPAWN_ACTIONS
+int posix_spawn_file_actions_addclosefrom_np(posix_spawn_file_actions_t *, int);
+int posix_spawn_file_actions_addtcsetpgrp_np(posix_spawn_file_actions_t *, int);
+#endif

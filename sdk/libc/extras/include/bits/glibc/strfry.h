@@ -1,0 +1,3 @@
+#ifndef BACKTAB_OWN_STRFRY
+char *strfry(char *);
+#endif
