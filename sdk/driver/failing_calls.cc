@@ -12,8 +12,7 @@ namespace {
 
 // These need a second process. daemon goes on without one.
 constexpr std::string_view kProcessFunctions[] = {
-    "_Fork",       "clone",        "fork",   "forkpty", "popen",
-    "posix_spawn", "posix_spawnp", "system", "vfork",   "wordexp",
+    "_Fork", "clone", "fork", "forkpty", "popen", "posix_spawn", "posix_spawnp", "system", "vfork",
 };
 
 // Functions whose system call has another name. sdk/tests/failing-calls.test.ts calls each function

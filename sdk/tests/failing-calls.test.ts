@@ -32,7 +32,6 @@ const calls: Readonly<Record<string, string>> = {
   posix_spawn: '(long)buffer, text',
   posix_spawnp: '(long)buffer, text',
   system: 'text',
-  wordexp: 'text, (long)buffer',
 };
 
 test('each function that the note can name fails with ENOSYS', async (t) => {
