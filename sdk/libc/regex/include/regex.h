@@ -4,3 +4,8 @@
 #ifndef REG_STARTEND
 #define REG_STARTEND 4
 #endif
+
+#ifndef BACKTAB_REGEX_H
+#define BACKTAB_REGEX_H
+#include <bits/glibc/regex_errors.h>
+#endif

@@ -1,0 +1,192 @@
+// Matches a program with back-references by trying its paths in the order of preference.
+#include <stdlib.h>
+#include <string.h>
+
+#include "../behavior/behavior.h"
+#include "subject.h"
+
+// Everything on which the rest of a path depends.
+struct Path {
+  regoff_t pc, position;
+  // The depth of the iteration that must not end before it has consumed a character, or -1.
+  regoff_t guard;
+  // From group 1 on.
+  regmatch_t groups[];
+};
+
+enum { kFirstCacheAfter = 1 << 10, kMaxCacheBytes = 16 << 20 };
+
+struct Matcher {
+  const struct Program *program;
+  const struct Subject *subject;
+  // The number of groups that a path tracks, and its size.
+  int group_count;
+  size_t path_size;
+  // The branches that remain to be tried.
+  char *stack;
+  size_t stack_size, stack_capacity;
+  // The first `key_size` bytes of recently tried paths. Skipping them avoids exponential time.
+  char *cache;
+  size_t key_size, cache_slots, branch_count;
+};
+
+static bool Push(struct Matcher *matcher, const struct Path *path, regoff_t pc) {
+  if (matcher->stack_size == matcher->stack_capacity) {
+    const size_t capacity = 2 * matcher->stack_capacity + 16 * matcher->path_size;
+    char *stack =
+        matcher->stack_capacity < PTRDIFF_MAX / 2 ? realloc(matcher->stack, capacity) : NULL;
+    if (!stack) return false;
+    matcher->stack = stack;
+    matcher->stack_capacity = capacity;
+  }
+  struct Path *copy = memcpy(matcher->stack + matcher->stack_size, path, matcher->path_size);
+  copy->pc = pc;
+  matcher->stack_size += matcher->path_size;
+  return true;
+}
+
+// The cache grows with the work done, so that an easy search does not pay for it.
+static bool WasTried(struct Matcher *matcher, const struct Path *path) {
+  const size_t size = matcher->key_size;
+  if (++matcher->branch_count == kFirstCacheAfter + 4 * matcher->cache_slots &&
+      matcher->branch_count <= kMaxCacheBytes / size) {
+    free(matcher->cache);
+    matcher->cache_slots = matcher->branch_count;
+    matcher->cache = malloc(matcher->cache_slots * size);
+    if (matcher->cache) memset(matcher->cache, -1, matcher->cache_slots * size);
+  }
+  if (!matcher->cache) return false;
+  uint32_t hash = 0;
+  for (size_t i = 0; i < size / sizeof(regoff_t); ++i) {
+    hash = (hash ^ hash >> 15 ^ ((const regoff_t *)path)[i]) * 0x9e3779b1;
+  }
+  char *slot = matcher->cache + hash % matcher->cache_slots * size;
+  if (memcmp(slot, path, size) == 0) return true;
+  memcpy(slot, path, size);
+  return false;
+}
+
+static bool ConsumeReference(const struct Matcher *matcher, struct Path *path, regmatch_t group) {
+  if (group.rm_eo < 0) return false;
+  for (regoff_t source = group.rm_so; source < group.rm_eo;) {
+    const struct Character wanted = CharacterAt(matcher->subject, source);
+    const struct Character found = CharacterAt(matcher->subject, path->position);
+    if (found.code != wanted.code &&
+        !(matcher->program->flags & REG_ICASE && towupper(found.code) == towupper(wanted.code)))
+      return false;
+    source += wanted.size;
+    path->position += found.size;
+    path->guard = -1;
+  }
+  return true;
+}
+
+static void Open(const struct Matcher *matcher, struct Path *path, const struct Instruction *open) {
+  // glibc keeps the nested groups of earlier iterations.
+  const int last = __glibc_behavior ? open->value : open->other;
+  for (int i = open->value; i <= last && i <= matcher->group_count; ++i) {
+    path->groups[i - 1] = (regmatch_t){i == open->value ? path->position : -1, -1};
+  }
+}
+
+// Follows the preferred branches until the path matches or fails.
+static int Follow(struct Matcher *matcher, struct Path *path) {
+  const struct Program *program = matcher->program;
+  for (;;) {
+    const regoff_t pc = path->pc++;
+    const struct Instruction *instruction = &program->code[pc];
+    const int value = instruction->value;
+    switch (instruction->operation) {
+      case kCharacter:
+      case kSet: {
+        const struct Character character = CharacterAt(matcher->subject, path->position);
+        if (!Accepts(program, instruction, character.code)) return REG_NOMATCH;
+        path->position += character.size;
+        path->guard = -1;
+        break;
+      }
+      case kAnchor:
+        if (!__regex_anchor_holds(program, matcher->subject, value, path->position))
+          return REG_NOMATCH;
+        break;
+      case kReference:
+        if (!ConsumeReference(matcher, path, path->groups[value - 1])) return REG_NOMATCH;
+        break;
+      case kOpen:
+        Open(matcher, path, instruction);
+        break;
+      case kClose:
+        if (value <= matcher->group_count) path->groups[value - 1].rm_eo = path->position;
+        [[fallthrough]];
+      case kEnd:
+        if (path->guard == instruction->depth) return REG_NOMATCH;
+        break;
+      case kJump:
+        path->pc = pc + value;
+        break;
+      case kSplit:
+      case kLoop:
+        if (WasTried(matcher, path)) return REG_NOMATCH;
+        if (!Push(matcher, path, value < 0 ? pc + 1 : pc + value)) return REG_ESPACE;
+        if (value < 0) path->pc = pc + value;
+        if (instruction->must_advance) path->guard = instruction->depth;
+        break;
+      default:
+        return 0;
+    }
+  }
+}
+
+// Whether a later path replaces the best one. Among matches of equal length, glibc takes the first.
+// POSIX takes the one in which the first group that differs is longer.
+static bool IsBetter(const struct Path *path, int count, const regmatch_t *best) {
+  if (path->position != best[0].rm_eo) return path->position > best[0].rm_eo;
+  for (int i = 1; i < count && !__glibc_behavior; ++i) {
+    const regmatch_t group = path->groups[i - 1];
+    if (group.rm_so != best[i].rm_so) return false;
+    if (group.rm_eo != best[i].rm_eo) return group.rm_eo > best[i].rm_eo;
+  }
+  return false;
+}
+
+static int MatchAt(struct Matcher *matcher, struct Path *path, regoff_t start, int count,
+                   regmatch_t *groups) {
+  *path = (struct Path){.position = start, .guard = -1};
+  for (int i = 0; i < matcher->group_count; ++i) path->groups[i] = (regmatch_t){-1, -1};
+  for (int result = REG_NOMATCH;;) {
+    const int status = Follow(matcher, path);
+    if (status == REG_ESPACE || (status == 0 && count == 0)) return status;
+    if (status == 0 && (result != 0 || IsBetter(path, count, groups))) {
+      result = 0;
+      groups[0] = (regmatch_t){start, path->position};
+      memcpy(groups + 1, path->groups, (count - 1) * sizeof *groups);
+      if ((__glibc_behavior || count == 1) && IsEnd(matcher->subject, path->position)) return 0;
+    }
+    if (matcher->stack_size == 0) return result;
+    matcher->stack_size -= matcher->path_size;
+    memcpy(path, matcher->stack + matcher->stack_size, matcher->path_size);
+  }
+}
+
+int __regex_backtrack(const struct Program *program, const struct Subject *subject, int count,
+                      regmatch_t *groups) {
+  struct Matcher matcher = {.program = program, .subject = subject};
+  matcher.group_count = count > program->max_reference ? count - 1 : program->max_reference;
+  matcher.path_size = sizeof(struct Path) + matcher.group_count * sizeof *groups;
+  // In POSIX's order, a path that differs in any group may be better than an earlier one.
+  matcher.key_size = __glibc_behavior
+                         ? sizeof(struct Path) + program->max_reference * sizeof *groups
+                         : matcher.path_size;
+  struct Path *path = malloc(matcher.path_size);
+  if (!path) return REG_ESPACE;
+  int status;
+  for (regoff_t start = subject->start;; start += CharacterAt(subject, start).size) {
+    if (!program->anchored) start = NextStart(program, subject, start);
+    status = MatchAt(&matcher, path, start, count, groups);
+    if (status != REG_NOMATCH || program->anchored || IsEnd(subject, start)) break;
+  }
+  free(path);
+  free(matcher.stack);
+  free(matcher.cache);
+  return status;
+}

@@ -1,0 +1,68 @@
+// Regular expressions that mean the same with and without -fglibc-behavior.
+#include <locale.h>
+
+#include "../regex_report.h"
+
+static void BackReferences(void) {
+  Report(kExtended, "(a|b)\\1", "abba");
+  Report(kExtended, "()x\\1", "x");
+  Report(kExtended, "(a)?b\\1", "b");
+  Report(kExtended, "^(.?)(.?)(.?).?\\3\\2\\1$", "civic");
+  Report(kExtended, "\\<(\\w+) \\1\\>", "is this this it");
+  Report(kExtended | REG_ICASE, "(ab)\\1", "abAB");
+  Report(kBasic, "a\\(\\(b\\)*\\2\\)*d", "abbbd");
+  Report(kBasic, "\\(ab*\\)[ab]*\\1", "ababaaa");
+  Report(kBasic, "\\(a*\\)*b\\1", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa");
+}
+
+static void Anchors(void) {
+  const char *const patterns[] = {"\\`a", "a\\'", "\\`b", "^b$", "\\b",
+                                  "\\B",  "\\<b", "a\\>", "$|x", "\\W\\b"};
+  const char *const subjects[] = {"", " ", "a\nb\na", "ab a", " b"};
+  for (size_t i = 0; i < sizeof patterns / sizeof *patterns; ++i) {
+    for (size_t j = 0; j < sizeof subjects / sizeof *subjects; ++j) {
+      Report(kExtended | (strchr(patterns[i], 'W') ? 0 : REG_NEWLINE), patterns[i], subjects[j]);
+    }
+  }
+}
+
+static void Syntax(void) {
+  const char *const extended[] = {
+      "[[.-.]-0]", "[[=a=]b]+", "[[.].]]", "a{,2}", "a{",       "a{1,",    "a{}",      "a{2,1}",
+      "a{1,2,3}",  "a{32768}",  "[a",      "[a-",   "[[:alpha", "[[:x:]]", "[[.ab.]]", "[b-a]",
+      "[a-c-e]",   "[a-[=c=]]", "(a",      "a)",    "*a",       "a\\"};
+  for (size_t i = 0; i < sizeof extended / sizeof *extended; ++i)
+    Report(kExtended, extended[i], "aaab.])");
+  const char *const basic[] = {"a\\+", "\\+",     "ab\\?", "x\\|b", "*",         "^*",
+                               "a^",   "\\{1\\}", "a\\{1", "a\\)",  "\\(a\\)\\2"};
+  for (size_t i = 0; i < sizeof basic / sizeof *basic; ++i) Report(kBasic, basic[i], "*aab+a^");
+  Report(kExtended | REG_ICASE, "[b-d]+[[:upper:]][^a]", "aBcDeAf");
+}
+
+static void LongSubjects(void) {
+  static char subject[200000];
+  memset(subject, 'a', sizeof subject - 1);
+  Report(kExtended, "^a{1,1000}", subject);
+  Report(kExtended, "^(a{300})(a{2000})", subject);
+  Report(kExtended, "^(a|aa)*b", subject);
+  Report(kExtended, "^(aa)*(a*)$", subject);
+}
+
+static void Utf8(void) {
+  setlocale(LC_ALL, "C.UTF-8");
+  Report(kExtended, "(.)(.)\\2", "aéé");
+  Report(kExtended, "(\\w+) (.*)", "größe €😀");
+  Report(kExtended | REG_ICASE, "É[Ü]", "éü");
+  const char *const patterns[] = {"z", "x.z", "x[^y]z", "x\xff", "(.*)$"};
+  for (size_t i = 0; i < sizeof patterns / sizeof *patterns; ++i)
+    Report(kExtended, patterns[i], "x\xffz");
+}
+
+int main(void) {
+  BackReferences();
+  Anchors();
+  Syntax();
+  LongSubjects();
+  ReportRandom(1);
+  Utf8();
+}
