@@ -48,7 +48,8 @@ static bool Push(struct Matcher *matcher, const struct Path *path, regoff_t pc) 
 // The cache grows with the work done, so that an easy search does not pay for it.
 static bool WasTried(struct Matcher *matcher, const struct Path *path) {
   const size_t size = matcher->key_size;
-  if (++matcher->branch_count == kFirstCacheAfter + 4 * matcher->cache_slots &&
+  ++matcher->branch_count;
+  if (matcher->branch_count == kFirstCacheAfter + 4 * matcher->cache_slots &&
       matcher->branch_count <= kMaxCacheBytes / size) {
     free(matcher->cache);
     matcher->cache_slots = matcher->branch_count;

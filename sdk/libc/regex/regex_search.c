@@ -1,5 +1,6 @@
 // Finds a match by following all paths of the NFA at once, in time linear in the subject's length.
 #include <stdlib.h>
+#include <string.h>
 
 #include "run.h"
 
@@ -37,7 +38,7 @@ int __regex_search(const struct Program *program, const struct Subject *subject,
   regoff_t *const visited =
       malloc(size * (sizeof(regoff_t) + 2 * sizeof(struct Thread) + 2 * sizeof(int)));
   if (!visited) return REG_ESPACE;
-  for (int pc = 0; pc < size; ++pc) visited[pc] = 0;
+  memset(visited, 0, size * sizeof *visited);
   // Threads are sorted by start, so the first one to reach an instruction is the leftmost.
   struct Thread *threads = (struct Thread *)(visited + size), *survivors = threads + size;
   int *const branches = (int *)(survivors + size), *const tested = branches + size;

@@ -5,6 +5,7 @@
 // the preferred branch whenever it leads to the end. POSIX first maximizes the enclosing
 // subexpressions, the outermost first.
 #include <stdlib.h>
+#include <string.h>
 
 #include "../behavior/behavior.h"
 #include "run.h"
@@ -219,8 +220,9 @@ int __regex_submatch(const struct Program *program, const struct Subject *subjec
   int *waiting = (int *)(steps + size);
   regoff_t *paths = (regoff_t *)(waiting + size);
   uint32_t *pending = (uint32_t *)(paths + 2 * size * width);
-  for (size_t pc = 0; pc < size; ++pc) states[pc].reached = states[pc].repeats = -1;
-  for (size_t i = 0; i < words; ++i) pending[i] = 0;
+  // No position is -1.
+  memset(states, -1, size * sizeof *states);
+  memset(pending, 0, words * sizeof *pending);
   struct Matcher matcher = {.program = program,
                             .subject = subject,
                             .group_count = count,
