@@ -37,7 +37,8 @@ struct Instruction {
   uint8_t operation;
   // For kSplit and kLoop: the iteration that they start must not be empty.
   bool must_advance;
-  // The number of enclosing groups and repetitions. kClose and kEnd do not count their own.
+  // The number of enclosing subexpressions that end with kClose or kEnd, which do not count their
+  // own.
   int depth;
   int value, other;
   // A list of the instructions that branch to this one. It ends with -1.

@@ -40,14 +40,14 @@ static void AppendBranch(struct Compiler *compiler, enum Operation operation, in
   struct Program *program = compiler->program;
   program->code[program->size++] = (struct Instruction){.operation = operation,
                                                         .must_advance = must_advance,
-                                                        .depth = compiler->depth + 1,
+                                                        .depth = compiler->depth,
                                                         .value = distance};
 }
 
 static void AppendBody(struct Program *program, const struct Instruction *body, int length) {
   for (int i = 0; i < length; ++i) {
     program->code[program->size] = body[i];
-    ++program->code[program->size++].depth;
+    program->code[program->size++].depth += length > 1;
   }
 }
 
@@ -79,9 +79,11 @@ static void AppendIterations(struct Compiler *compiler, const struct Instruction
 
 int __regex_repeat(struct Compiler *compiler, int start, int min, int max) {
   struct Program *program = compiler->program;
-  // The matchers detect an empty iteration at its kClose or kEnd.
   const int last = program->code[program->size - 1].operation;
-  if ((last == kAnchor || last == kReference) && Emit(compiler, kEnd, 0, 0)) return REG_ESPACE;
+  const bool is_character = program->size == start + 1 && last <= kSet;
+  // The matchers detect an empty iteration at its kClose or kEnd.
+  if (!is_character && last != kClose && last != kEnd && Emit(compiler, kEnd, 0, 0))
+    return REG_ESPACE;
 
   const int length = program->size - start;
   const int64_t end = start + (int64_t)((max > min ? max : min) + 1) * (length + 1) + 2;
@@ -89,8 +91,13 @@ int __regex_repeat(struct Compiler *compiler, int start, int min, int max) {
   const struct Instruction *body =
       memcpy(program->code + end, program->code + start, length * sizeof *body);
   program->size = start;
+  // The preferred branches already make a repeated character as long as possible, so the matchers
+  // need not track its end.
+  const bool is_tracked = !is_character || max == 0;
+  compiler->depth += is_tracked;
   AppendIterations(compiler, body, length, min, max);
-  return Emit(compiler, kEnd, 0, 0);
+  compiler->depth -= is_tracked;
+  return is_tracked ? Emit(compiler, kEnd, 0, 0) : 0;
 }
 
 static void AddStarts(struct Program *program, const struct Instruction *instruction) {

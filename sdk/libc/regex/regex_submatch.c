@@ -53,6 +53,7 @@ static inline const regoff_t *PathAt(const struct Matcher *matcher, int pc) {
 }
 
 static inline regoff_t *OwnPath(const struct Matcher *matcher, int pc) {
+  // NOLINTNEXTLINE(clang-analyzer-core.NullPointerArithm): `paths` is part of a checked allocation.
   return matcher->paths + (size_t)pc * matcher->width;
 }
 
