@@ -72,7 +72,7 @@ static bool ReadName(Reader *reader, int *result, nl_item first, int count) {
 }
 
 static bool ReadSeconds(Reader *reader) {
-  const bool is_negative = SkipWord(reader, "-");
+  const bool is_negative = !__glibc_behavior && SkipWord(reader, "-");
   if (!isdigit((unsigned char)*reader->text)) return false;
   time_t seconds = 0;
   for (; isdigit((unsigned char)*reader->text); ++reader->text) {
@@ -144,7 +144,7 @@ static bool ReadField(Reader *reader, char letter) {
     case 'D': case 'x': return Follow(reader, "%m/%d/%y", reader->rest);
     case 'F': return ReadDate(reader);
     case 'g': return ReadNumber(reader, &number, 0, 99, 2);
-    case 'G': return ReadYear(reader, &number, 4);
+    case 'G': return ReadYear(reader, &number, __glibc_behavior ? 7 : 4);
     case 'H': case 'k':
       reader->has_hour_of_12 = false;
       return ReadNumber(reader, &time->tm_hour, 0, 23, 2);

@@ -72,7 +72,7 @@ static void PutYear(Output *output, const Style *style, int letter, long long ye
   const bool is_long = year >= (usual == 2 ? 100 : 10000);
   bool has_sign = style->padding == '+' && (is_long || style->width > usual);
   if (!__glibc_behavior && letter == 'Y' && is_long && style->width == 0) has_sign = true;
-  const bool is_padded = __glibc_behavior && style->padding != '+' ? usual == 2 : style->width == 0;
+  const bool is_padded = style->width == 0 && (!__glibc_behavior || style->padding == '+');
   PutSigned(output, style, has_sign ? '+' : '\0', year, is_padded ? usual : 1);
 }
 

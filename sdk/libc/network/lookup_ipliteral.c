@@ -17,19 +17,5 @@ static unsigned index_of_interface(const char *name) {
   return result < 0 ? 0 : request.ifr_ifindex;
 }
 
-struct address;
-static int Parse(struct address *found, const char *name, int family);
 #define if_nametoindex index_of_interface
-#define __lookup_ipliteral(found, name, family) Parse(struct address *buf, name, family)
 #include "src/network/lookup_ipliteral.c"  // NOLINT(bugprone-suspicious-include)
-#undef __lookup_ipliteral
-
-// As in glibc, ::ffff:127.0.0.1 is also an address of IPv4.
-hidden int __lookup_ipliteral(struct address *found, const char *name, int family) {
-  const int count = Parse(found, name, family);
-  if (count != EAI_NODATA || family != AF_INET || Parse(found, name, AF_INET6) != 1) return count;
-  if (!IN6_IS_ADDR_V4MAPPED(found->addr)) return count;
-  memmove(found->addr, found->addr + 12, 4);
-  found->family = AF_INET;
-  return 1;
-}

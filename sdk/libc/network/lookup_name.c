@@ -108,6 +108,11 @@ static int add_named(struct results *results, const char *name, char *canonical,
   const int parsed = __lookup_ipliteral(&literal, name, AF_UNSPEC);
   if (parsed < 0) return parsed;
   if (parsed > 0) {
+    // As in glibc, ::ffff:127.0.0.1 is also an address of IPv4.
+    if (results->family == AF_INET && literal.family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(literal.addr)) {
+      literal.family = AF_INET;
+      memmove(literal.addr, literal.addr + 12, 4);
+    }
     add(results, &literal);
     // gethostbyname passes these flags, and does not know glibc's code for the wrong family.
     return results->count > 0 ? 0 : flags == AI_CANONNAME ? EAI_NODATA : EAI_ADDRFAMILY;

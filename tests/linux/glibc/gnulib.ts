@@ -56,7 +56,7 @@ function testsOf(module: string): Test[] {
       name: `gnulib/${name}`,
       programs: Object.fromEntries([...needed, ...children].map((each) => [each, argumentsOf(each)])),
       files,
-      command: `${environment} ${isScript ? 'sh ' : ''}./${name}`,
+      command: `chmod +x *; ${environment} ${isScript ? 'sh ' : ''}./${name}`,
     };
   });
 }

@@ -95,8 +95,9 @@ export async function attempt(system: System, suite: Suite, test: Test): Promise
     for (const [name, path] of Object.entries(test.files))
       cpSync(path, join(home, folder, name), { recursive: true });
     await runOk('chmod', ['-R', 'a+rwX', home]);
+    // The shell stays, because the first process of a node leads its session.
     const [command = '', ...args] = system.shell(home, folder);
-    const { status, stdout, stderr } = await run(command, [...args, `exec </dev/null; ${test.command}`]);
+    const { status, stdout, stderr } = await run(command, [...args, `exec </dev/null; ${test.command}; exit`]);
     const output = `${stdout}${stderr}status ${status}\n`;
     return { stage: status === 0 ? 'passes' : 'fails', output };
   } finally {

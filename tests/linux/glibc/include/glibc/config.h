@@ -42,6 +42,25 @@ typedef long Lmid_t;
 #define __glibc_has_attribute __has_attribute
 #define __attribute_pure__
 #define alloca __builtin_alloca
+/* clang has no _Float32 and so on, without which the tests of strtod would not compile. */
+#define _Float32 float
+#define _Float32x double
+#define _Float64 double
+#define __f32(x) x##f
+#define __f32x(x) x
+#define __f64(x) x
+#define copysignf32 copysignf
+#define copysignf32x copysign
+#define copysignf64 copysign
+#define strfromf32 strfromf
+#define strfromf32x strfromd
+#define strfromf64 strfromd
+#define strtof32 strtof
+#define strtof32x strtod
+#define strtof64 strtod
+#define wcstof32 wcstof
+#define wcstof32x wcstod
+#define wcstof64 wcstod
 #define __TIMESIZE 64
 #define __WORDSIZE 32
 #endif
