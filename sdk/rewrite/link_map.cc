@@ -66,15 +66,18 @@ Origins OriginsInMap(std::string_view link_map) {
 }
 
 Segment SegmentInMap(std::string_view link_map, std::string_view name) {
-  const std::size_t begin = link_map.find(" " + std::string(name) + "\n");
-  if (begin == std::string_view::npos) return {};
-  std::string_view line = link_map.substr(0, begin);
-  line.remove_prefix(line.rfind('\n') + 1);
-  Segment segment;
-  segment.address = ParseHexadecimal(TakeWord(line)).value_or(0);
-  TakeWord(line);
-  segment.size = ParseHexadecimal(TakeWord(line)).value_or(0);
-  return segment;
+  const std::string ending = " " + std::string(name) + "\n";
+  for (std::size_t at = 0; (at = link_map.find(ending, at)) != std::string_view::npos; ++at) {
+    std::string_view line = link_map.substr(0, at);
+    line.remove_prefix(line.rfind('\n') + 1);
+    Segment segment;
+    segment.address = ParseHexadecimal(TakeWord(line)).value_or(0);
+    TakeWord(line);
+    segment.size = ParseHexadecimal(TakeWord(line)).value_or(0);
+    // With --no-gc-sections, there is also a "thread-local wrapper routine for" a variable.
+    if (TakeWord(line).empty()) return segment;
+  }
+  return {};
 }
 
 std::set<std::string_view> SymbolsOfArchive(std::string_view link_map, std::string_view archive) {

@@ -504,3 +504,10 @@ test('-frecursion-frames moves the addresses of variables at each level', async 
   assert.ok(used !== undefined && used >= 10 * 128);
   assert.equal(left, 0);
 });
+
+test('a program runs that was linked with --no-gc-sections', async (t) => {
+  const cwd = temporaryDirectory(t);
+  writeFileSync(join(cwd, 'x.c'), 'int main(void) { return 7; }\n');
+  await runOk(drivers.cc, ['-Wl,--no-gc-sections', 'x.c', '-o', 'x.wasm'], { cwd });
+  assert.deepEqual((await runProgram(join(cwd, 'x.wasm'))).outcome, { kind: 'exit', status: 7 });
+});
