@@ -18,6 +18,10 @@ include=$sysroot/include/c++/v1
 libraries=$sysroot/lib
 libc=$sources/llvm-libc
 [ -d "$libc" ] || libc=$sources/libc
+# The sources of libc++, which are edited too.
+src=$build/libcxx/src
+mkdir "$build/libcxx"
+cp -R "$sources/libcxx/src" "$src"
 
 # The headers, and what CMake would make of their templates.
 rm -rf "$include"
@@ -88,6 +92,8 @@ edit "$include/__coroutine/coroutine_handle.h" "/strong_ordering\$/i${newline}#i
 # <bits/gcd.h> has libstdc++'s function of this name, which also takes signed numbers.
 sed -E -i.old 's/(^|[^[:alnum:]_])__gcd\(/\1__unsigned_gcd(/' "$include/__numeric/gcd_lcm.h"
 rm "$include/__numeric/gcd_lcm.h.old"
+# shellcheck source=sdk/libcxx/like-libstdcxx.sh
+. "$sdk/libcxx/like-libstdcxx.sh"
 # libstdc++'s parallel algorithms need oneTBB. A build that searches for it must not find this.
 mkdir -p "$libraries/empty"
 echo '!<arch>' >"$libraries/empty/libtbb.a"
@@ -97,9 +103,10 @@ echo '!<arch>' >"$libraries/empty/libtbb.a"
 # Messages name source files; programs must not depend on where those were.
 flags=($(grep -v '^#' "$sdk/setup/target.flags"))
 flags+=("--sysroot=$sysroot" -O1 -DNDEBUG -w "-ffile-prefix-map=$sources/=" "-ffile-prefix-map=$sysroot/="
-  "-ffile-prefix-map=$build/=" -fwasm-exceptions -fvisibility=hidden -fvisibility-inlines-hidden -U__unix__)
+  "-ffile-prefix-map=$build/=" "-ffile-prefix-map=$sdk/=" -fwasm-exceptions -fvisibility=hidden
+  -fvisibility-inlines-hidden -U__unix__)
 cpp_flags=("${flags[@]}" -std=c++23 -nostdinc++ -isystem "$include"
-  "-I$sources/libcxx/src" "-I$libc" -DLIBC_NAMESPACE=__llvm_libc_common_utils
+  "-I$src" "-I$libc" -DLIBC_NAMESPACE=__llvm_libc_common_utils
   -D_LIBCPP_BUILDING_LIBRARY -D_LIBCXXABI_BUILDING_LIBRARY -DLIBCXX_BUILDING_LIBCXXABI
   -D_LIBCXXABI_USE_FUTEX -D_LIBCPP_USING_GETENTROPY)
 
@@ -130,7 +137,7 @@ library() {
   done
   compile -include-pch "$build/standard.pch" -- ${together[@]+"${together[@]}"} || true
   # In another version of libc++, more of them may fail with the precompiled headers.
-  for stub in ${together[@]+"${together[@]}"}; do [ -e "${stub%.cpp}.o" ] || apart+=("$stub"); done
+  for stub in ${together[@]+"${together[@]}"}; do [ -e "${stub%.*}.o" ] || apart+=("$stub"); done
   [ ${#apart[@]} = 0 ] || compile -- "${apart[@]}"
   "$WASM_AR" rcs "$libraries/$1.a" "$build/$1"/*.o
 }
@@ -151,11 +158,10 @@ static long Direct_SYS_futex(const volatile void* word, int operation, int value
 END
 done
 # It expects getentropy in another header.
-printf '#include <unistd.h>\n#include "%s"\n' "$sources/libcxx/src/random.cpp" >"$build/random.cpp"
+printf '#include <unistd.h>\n#include "%s"\n' "$src/random.cpp" >"$build/random.cpp"
 
 # The time zones have a built-in database, and the default zone is UTC as in the C library.
-zones=$build/experimental
-cp -R "$sources/libcxx/src/experimental" "$zones"
+zones=$src/experimental
 cp "$sdk/libcxx/built_in_zones.h" "$zones"
 edit "$zones/tzdb.cpp" "1i${newline}#include \"built_in_zones.h\"" \
   's/(^|[^[:alnum:]_])ifstream([^[:alnum:]_]|$)/\1__time_zones::File\2/' \
@@ -174,9 +180,9 @@ list_files() {
 }
 
 # `new` and `delete` are those of libc++abi.
-list_files '/(atomic|new|random)\.cpp$' "$sources"/libcxx/src/{,filesystem/,ryu/}*.cpp
+list_files '/(atomic|new|random)\.cpp$' "$src"/{,filesystem/,ryu/}*.cpp "$sdk"/libcxx/src/*.cc
 library libc++ "$build"/{atomic,random}.cpp "$zones"/{chrono_exception,time_zones,tzdata}.cpp ${files[@]+"${files[@]}"}
-list_files '^$' "$sources"/libcxx/src/experimental/{keep,log_hardening_failure}.cpp
+list_files '^$' "$src"/experimental/{keep,log_hardening_failure}.cpp
 library libc++experimental ${files[@]+"${files[@]}"}
 list_files '/cxa_(noexception|exception_emscripten|exception_js_utils|guard)\.cpp$' "$sources"/libcxxabi/src/*.cpp
 library libc++abi "$build/cxa_guard.cpp" ${files[@]+"${files[@]}"}

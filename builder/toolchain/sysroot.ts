@@ -45,10 +45,12 @@ function keyOf(steps: Steps, llvm: Llvm, checksums: readonly string[]): string {
   const files = [
     ...filesBelow(join(sdk, 'libc/arch')).map((file) => `libc/arch/${file}`),
     ...filesBelow(join(sdk, 'libcxx/include')).map((file) => `libcxx/include/${file}`),
+    ...filesBelow(join(sdk, 'libcxx/src')).map((file) => `libcxx/src/${file}`),
     ...[
       'libc/omitted.txt',
       'libcxx/built_in_zones.h',
       'libcxx/landing_pads.c',
+      'libcxx/like-libstdcxx.sh',
       'setup/target.flags',
     ],
     ...['build-musl.sh', 'build-libcxx.sh', 'compile-many.sh'],
