@@ -36,14 +36,11 @@ extend "$include/__locale_dir/time.h" time_get \
   's/__b = do_get\(.*__cmd, __opt\);/__fields.__before(__cmd, __b, __e, __ct); & __fields.__after(__cmd, __b, __e, __ct, __err);/' \
   "$(body __get_day_year_num){s/__ct, 3\\)/& - 1/;s/__t <= 365/0 <= __t \\&\\& &/;}"
 
-# An exception from a stream's buffer becomes badbit. Code without exceptions leaves that to peek,
-# which is compiled into the library.
+# An exception from a stream's buffer becomes badbit.
 extend "$include/istream" behavior \
   "$(body sentry::sentry)s/^ *for \\(; __i != __eof/#if _LIBCPP_HAS_EXCEPTIONS${newline}try {${newline}#endif${newline}&/" \
   "$(body sentry::sentry)s/^ *if \\(__i == __eof/#if _LIBCPP_HAS_EXCEPTIONS${newline}\
 } catch (...) { __is.__set_badbit_and_consider_rethrow(); __is.setstate(ios_base::failbit); return; }${newline}#endif${newline}&/" \
-  "/^getline\\(.*__dlm\\) \\{/,/^}/s/^ *__str.clear\\(\\);/&${newline}#if !_LIBCPP_HAS_EXCEPTIONS${newline}\
-if (__is.rdbuf()->gptr() == __is.rdbuf()->egptr() \\&\\& (__is.peek(), __is.bad())) return __is;${newline}#endif/" \
   's/^ *__x = bitset<_Size>\(__str\);/if (__c != 0 || !__glibc_behavior) &/'
 
 # Null pointers for strings.

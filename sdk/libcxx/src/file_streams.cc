@@ -28,6 +28,7 @@ size_t __read_some(FILE* file, char* buffer, size_t size) {
     const ssize_t count = ReadOnce(file, buffer, size);
     if (count >= 0) return static_cast<size_t>(count);
     if (errno == EINTR) continue;
+    if (&__lacks_exceptions != nullptr) return 0;
     throw ios_base::failure("basic_filebuf::underflow error reading the file",
                             error_code(errno, generic_category()));
   }

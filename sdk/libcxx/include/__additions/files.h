@@ -10,6 +10,12 @@ _LIBCPP_BEGIN_NAMESPACE_STD
 // has grown. Throws ios_base::failure for an error, which a stream turns into badbit.
 size_t __read_some(FILE* __file, char* __buffer, size_t __size);
 
+// In a program with -fno-exceptions nothing could catch that, so an error ends the input instead.
+__attribute__((__weak__)) extern const bool __lacks_exceptions;
+#if !_LIBCPP_HAS_EXCEPTIONS
+const bool __lacks_exceptions = true;
+#endif
+
 // The number of bytes that can be read without blocking.
 streamsize __readable_size(FILE* __file);
 
