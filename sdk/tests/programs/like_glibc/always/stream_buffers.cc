@@ -85,7 +85,7 @@ void ReadPipe() {
   if (mkfifo("fifo", 0600) != 0) return;
   std::fstream writer("fifo");
   std::ifstream reader("fifo");
-  writer << "first" << std::endl;
+  writer << "first\n" << std::flush;
   Print("a line of an open pipe", Line(reader));
   writer << "second" << std::flush;
   Print("the rest", Available(reader));

@@ -29,7 +29,8 @@ void ReadNumbers() {
     Read<double>(text);
     Read<long double, wchar_t>(text);
   }
-  for (const auto base : {std::ios::fmtflags{}, std::ios::hex, std::ios::oct}) {
+  // The first flag leaves the base to the prefix.
+  for (const auto base : {std::ios::skipws, std::ios::hex, std::ios::oct}) {
     for (const char* text : {"12abc", "08", "-019", "0x", "0x1fx", "10x5", "00x1", "abc"}) {
       Read<int>(text, base);
       Read<unsigned, wchar_t>(text, base);
