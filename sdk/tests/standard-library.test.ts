@@ -104,18 +104,17 @@ const signedShuffle = [
   'void f(int* p) { std::shuffle(p, p + 2, Signed{}); }',
 ].join(' ');
 
-test('std::wcout stops at a character that its locale lacks', async (t) => {
+test('std::wcout prints ? for a character that its locale lacks', async (t) => {
   const program = join(temporaryDirectory(t), 'program.wasm');
   const stdin = `#include <iostream>
     int main() {
       std::wcout << L"a\\u00e9b" << std::flush;
-      if (std::wcout) return 1;
-      std::wcout.clear();
+      if (!std::wcout) return 1;
       std::wcout.imbue(std::locale("C.UTF-8"));
       std::wcout << L" c\\u00e9d";
     }`;
   await runOk(drivers.cxx, ['-xc++', '-', '-o', program], { stdin });
-  assert.equal((await runProgram(program)).stdout, 'a céd');
+  assert.equal((await runProgram(program)).stdout, 'a?b céd');
 });
 
 test("the guide's table lists only what g++ has and this library lacks", async () => {
