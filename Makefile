@@ -22,6 +22,7 @@
 # make crash    kill a browser at work, again and again: ROUNDS=100 SEED=1 BROWSER=chromium|firefox
 # make fuzz     give the Raft library and the parsers all kinds of input, for 10 minutes: SECONDS=600; SEED=1: the same inputs each time
 # make posix-tests  run the Open POSIX Test Suite; INTERFACE='mmap sig*': some interfaces; SAMPLE=100 SEED=1: a sample
+# make glibc-tests  run gnulib's and glibc's tests of the C library; TEST='time tst-scanf*': some folders or tests; SAMPLE=100 SEED=1: a sample
 # make gcc-tests  run GCC's execution tests; TEST='g++.dg/eh pr6*.c': some folders or files; SAMPLE=100 SEED=1: a sample
 # make census   build Debian's source packages unchanged, and run their tests; PACKAGES='lzip gperf': some
 # make newcomer run the demo from nothing on a fresh Debian, as root: RELEASE=trixie; TEST=1: the tests, too;
@@ -232,6 +233,12 @@ posix-tests: typescript
 gcc-tests: $(generated)
 	@set -f; BACKTAB_SAMPLE=$(SAMPLE) BACKTAB_SEED=$(or $(SEED),$(BACKTAB_SEED)) \
 	  $(node) --disable-warning=ExperimentalWarning tests/linux/gcc/main.ts $(TEST)
+
+.PHONY: glibc-tests
+glibc-tests: typescript
+	@./backtab port build shell >/dev/null
+	@set -f; BACKTAB_SAMPLE=$(SAMPLE) BACKTAB_SEED=$(or $(SEED),$(BACKTAB_SEED)) \
+	  $(node) --disable-warning=ExperimentalWarning tests/linux/glibc/main.ts $(TEST)
 
 .PHONY: census
 census: typescript

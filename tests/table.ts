@@ -630,6 +630,18 @@ const integration = [
     release('gcc-tests SAMPLE=100', COMPILER),
   ),
   make(
+    'glibc',
+    {
+      ...compiler,
+      needs,
+      ports: ['shell'],
+      cores: 2,
+      seconds: 200,
+      script: 'tests/linux/glibc/main.ts',
+    },
+    release('glibc-tests SAMPLE=100', 'sdk/libc'),
+  ),
+  make(
     'census',
     {
       part: 'census',

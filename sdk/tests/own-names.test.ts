@@ -129,3 +129,43 @@ for (const [whose, source] of [
     assert.deepEqual([status, existsSync(join(cwd, 'main.o'))], [1, false]);
   });
 }
+
+/** Each defines names of glibc as a program for musl might, and a function that returns 7. */
+const ownGlibcNames = [
+  `enum { PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP = 7 };
+   static int pthread_rwlockattr_setkind_np(void *a, int kind) { (void)a; return kind; }
+   int seven(void) { return pthread_rwlockattr_setkind_np(0, PTHREAD_RWLOCK_PREFER_WRITER_NONRECURSIVE_NP); }`,
+  `int pthread_rwlockattr_setkind_np(pthread_rwlockattr_t *a, int kind) { (void)a; return kind; }
+   int seven(void) {
+     pthread_rwlock_t lock;
+     return pthread_rwlock_init(&lock, 0) + pthread_rwlockattr_setkind_np(0, 7);
+   }`,
+  `#define pthread_rwlockattr_setkind_np(a, kind) (kind)
+   int seven(void) { return pthread_rwlockattr_setkind_np(0, 7); }`,
+  `static int on_exit = 3;
+   struct random_data { int own; };
+   static const int CHAR_WIDTH = 4;
+   int seven(void) { struct random_data data = {on_exit}; return data.own + CHAR_WIDTH; }`,
+  `enum { REG_EAX = 5, REG_EIP };
+   typedef long loff_t;
+   #define M_ARENA_MAX 1
+   int seven(void) { return REG_EIP + (loff_t)M_ARENA_MAX; }`,
+];
+
+test('a program may have its own versions of the small names of glibc', async (t) => {
+  const headers = ['limits', 'malloc', 'pthread', 'signal', 'stdlib', 'sys/types'];
+  const includes = headers.map((name) => `#include <${name}.h>\n`).join('');
+  for (const [index, definitions] of ownGlibcNames.entries()) {
+    const source = `${includes}${definitions}\nint main(void) { return seven(); }\n`;
+    const cwd = directoryWith(t, { 'x.c': source, 'x.cc': source });
+    for (const [driver, file] of [
+      [drivers.cc, 'x.c'],
+      [drivers.cxx, 'x.cc'],
+    ] as const) {
+      const { stderr } = await runOk(driver, [...strict, file, '-o', 'x.wasm'], { cwd });
+      assert.equal(stderr, '');
+      const { outcome } = await runProgram(join(cwd, 'x.wasm'));
+      assert.deepEqual(outcome, { kind: 'exit', status: 7 }, `${file} ${index}`);
+    }
+  }
+});

@@ -39,12 +39,11 @@ long ChangeOwner(int descriptor, UserAddress path, uint32_t user, uint32_t group
   if ((user != kUnchanged && user != kUserId) || (group != kUnchanged && group != kGroupId)) {
     return -EPERM;
   }
-  if (user == kUnchanged && group == kUnchanged) return 0;
   // This sets the time of the last change. Some files have none that could be set.
   Status status;
   if (!entry->inode().IsShared() && entry->inode().Stat(status) == 0)
     entry->inode().SetTimes({0, UTIME_OMIT}, status.modified);
-  ReportChange(*entry, IN_ATTRIB);
+  if (user != kUnchanged || group != kUnchanged) ReportChange(*entry, IN_ATTRIB);
   return 0;
 }
 

@@ -48,7 +48,9 @@ function testsOf(folder: string): Test[] {
   const special = Object.keys(commands).filter((name) => dirname(name) === folder);
   const names = new Set([...wordsOf('tests'), ...special.map((name) => basename(name))]);
   return [...names].sort().flatMap((name) => {
-    const [source] = ['c', 'cc'].map((kind) => join(directory, `${name}.${kind}`)).filter(existsSync);
+    const [source] = ['c', 'cc']
+      .map((kind) => join(directory, `${name}.${kind}`))
+      .filter(existsSync);
     if (source === undefined) return [];
     const options = wordsOf(`CFLAGS-${name}.c`).filter((word) => /^-(std|O|D_FORTIFY)/.test(word));
     // The linker must keep the entries of the string tests' table, to which nothing refers.
@@ -90,10 +92,15 @@ export async function glibcSuite(): Promise<Suite> {
       ...['-idirafter', glibc, '-idirafter', join(glibc, 'support')],
     ],
     support: globSync(join(glibc, 'support/*.c'), {
-      exclude: ['**/{tst,test}-*', '**/*-container.c', '**/README*', '**/links-*', '**/*time64*', '**/*_{blob,string}_main.c'],
-    })
-      .sort()
-      .concat(join(include, 'support.c')),
+      exclude: [
+        '**/{tst,test}-*',
+        '**/*-container.c',
+        '**/README*',
+        '**/links-*',
+        '**/*time64*',
+        '**/*_{blob,string}_main.c',
+      ],
+    }).concat(join(import.meta.dirname, 'support.c')),
     tests: folders.flatMap(testsOf),
   };
 }

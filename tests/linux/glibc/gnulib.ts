@@ -23,7 +23,9 @@ const environment = [
 /** The modules that gnulib's manual names on the pages of the C library's functions and headers. */
 function modules(): string[] {
   const pages = globSync(join(gnulib, 'doc/{posix,glibc}-{functions,headers}/*.texi'));
-  const lines = pages.flatMap((page) => /^Gnulib module:(.*)/m.exec(readFileSync(page, 'utf8'))?.[1] ?? []);
+  const lines = pages.flatMap(
+    (page) => /^Gnulib module:(.*)/m.exec(readFileSync(page, 'utf8'))?.[1] ?? [],
+  );
   const names = new Set(lines.flatMap((line) => line.split(/[ ,]/)));
   return [...names].map((name) => join(gnulib, `modules/${name}-tests`)).filter(existsSync);
 }
@@ -54,7 +56,9 @@ function testsOf(module: string): Test[] {
     const children = programs.filter((program) => program.endsWith('-child'));
     return {
       name: `gnulib/${name}`,
-      programs: Object.fromEntries([...needed, ...children].map((each) => [each, argumentsOf(each)])),
+      programs: Object.fromEntries(
+        [...needed, ...children].map((each) => [each, argumentsOf(each)]),
+      ),
       files,
       command: `chmod +x *; ${environment} ${isScript ? 'sh ' : ''}./${name}`,
     };
@@ -63,7 +67,11 @@ function testsOf(module: string): Test[] {
 
 export async function gnulibSuite(): Promise<Suite> {
   await fetchInto({ name: 'gnulib', release: 'trixie' }, gnulib);
-  const tests = new Map(modules().flatMap(testsOf).map((test) => [test.name, test]));
+  const tests = new Map(
+    modules()
+      .flatMap(testsOf)
+      .map((test) => [test.name, test]),
+  );
   return {
     name: 'gnulib',
     options: [

@@ -1,8 +1,8 @@
 /** Builds and runs a test, natively with glibc or on backtab, with the same clang. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { mallocTuning } from '../../../builder/malloc-tuning.ts';
 import { backtabCommand } from '../../../release/installed.ts';
 import { isolated, isolatedUser } from '../../support/isolation.ts';
@@ -47,7 +47,16 @@ export const backtab: System = {
   shell: (home, folder) => [
     ...isolated,
     ...[backtabCommand, 'run', '--runtime', 'node', '--timeout', String(TIMEOUT_SECONDS)],
-    ...['--dir', `/bin=${bin}`, '--dir', `/work=${home}`, '--cwd', `/work/${folder}`],
+    ...[
+      '--tmp',
+      '/usr',
+      '--dir',
+      `/bin=${bin}`,
+      '--dir',
+      `/work=${home}`,
+      '--cwd',
+      `/work/${folder}`,
+    ],
     ...[...environment, 'PATH=/bin', 'HOME=/work'].flatMap((each) => ['--env', each]),
     ...[join(bin, 'sh'), '-c'],
   ],
@@ -56,28 +65,26 @@ export const backtab: System = {
 /** Without built-in functions, every call reaches the library. */
 const options = ['-O1', '-fno-builtin', '-Wno-everything'];
 
-function compile(words: readonly string[], args: readonly string[]): ReturnType<typeof run> {
-  const [command = '', ...first] = words;
-  return run(command, [...first, ...options, ...args], { env: mallocTuning });
+function compile(
+  [command = '', ...first]: readonly string[],
+  args: readonly string[],
+  cwd: string,
+): ReturnType<typeof run> {
+  return run(command, [...first, ...options, ...args], { cwd, env: mallocTuning });
 }
 
-const libraryOf = (system: System, suite: Suite): string => join(work, system.name, `${suite.name}.a`);
+const libraryOf = (system: System, suite: Suite): string =>
+  join(work, system.name, `${suite.name}.a`);
 
+/** Builds the library that a suite's tests link. */
 export async function buildSupport(system: System, suite: Suite): Promise<void> {
   const library = libraryOf(system, suite);
-  if (existsSync(library)) return;
-  const directory = mkdtempSync(join(tmpdir(), 'backtab-glibc-'));
-  const objects = [];
-  for (const source of suite.support) {
-    const object = join(directory, `${basename(source, '.c')}.o`);
-    const { status, stderr } = await compile(system.cc, [...suite.options, '-c', source, '-o', object]);
-    if (status === 0) objects.push(object);
-    else if (process.env['DEBUG']) console.log(stderr.slice(0,500));
-  }
-  mkdirSync(dirname(library), { recursive: true });
-  await runOk(join(llvm, 'llvm-ar'), ['rcs', `${library}.new`, ...objects]);
-  renameSync(`${library}.new`, library);
-  rmSync(directory, { recursive: true });
+  const directory = `${library}.objects`;
+  for (const path of [library, directory]) rmSync(path, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  // The compiler goes on after a source that fails.
+  await compile(system.cc, [...suite.options, '-c', ...suite.support], directory);
+  await runOk(join(llvm, 'llvm-ar'), ['rcs', library, ...globSync(join(directory, '*.o'))]);
 }
 
 export async function attempt(system: System, suite: Suite, test: Test): Promise<Outcome> {
@@ -88,7 +95,8 @@ export async function attempt(system: System, suite: Suite, test: Test): Promise
     for (const [name, args] of Object.entries(test.programs)) {
       const { status, stderr } = await compile(
         args.some((word) => word.endsWith('.cc')) ? system.cxx : system.cc,
-        [...suite.options, ...args, libraryOf(system, suite), '-lm', '-o', join(home, folder, name)],
+        [...suite.options, ...args, libraryOf(system, suite), '-lm', '-o', name],
+        join(home, folder),
       );
       if (status !== 0) return { stage: 'does not build', output: stderr };
     }
@@ -97,7 +105,10 @@ export async function attempt(system: System, suite: Suite, test: Test): Promise
     await runOk('chmod', ['-R', 'a+rwX', home]);
     // The shell stays, because the first process of a node leads its session.
     const [command = '', ...args] = system.shell(home, folder);
-    const { status, stdout, stderr } = await run(command, [...args, `exec </dev/null; ${test.command}; exit`]);
+    const { status, stdout, stderr } = await run(command, [
+      ...args,
+      `exec </dev/null; ${test.command}; exit`,
+    ]);
     const output = `${stdout}${stderr}status ${status}\n`;
     return { stage: status === 0 ? 'passes' : 'fails', output };
   } finally {

@@ -42,13 +42,7 @@ typedef long Lmid_t;
 #define __glibc_has_attribute __has_attribute
 #define __attribute_pure__
 #define alloca __builtin_alloca
-/* clang has no _Float32 and so on, without which the tests of strtod would not compile. */
-#define _Float32 float
-#define _Float32x double
-#define _Float64 double
-#define __f32(x) x##f
-#define __f32x(x) x
-#define __f64(x) x
+/* The tests of strtod repeat themselves for _Float32 and so on, which clang lacks. */
 #define copysignf32 copysignf
 #define copysignf32x copysign
 #define copysignf64 copysign
