@@ -60,6 +60,7 @@ int __put_integer(FILE *file, const Field *field, unsigned long long value) {
   char *prefix_end = prefix;
   const int letter = field->letter;
   int least = field->precision == kNoPrecision ? 1 : field->precision;
+  if (letter == 'p' && !__glibc_behavior && field->precision != kNoPrecision && least < 8) least = 8;
   if (letter == 'd' || letter == 'i') {
     prefix_end = AppendSign(prefix, field->flags, (long long)value < 0);
     digits = Decimal(end, (long long)value < 0 ? -value : value);
