@@ -219,6 +219,8 @@ std::vector<std::string> ClangArguments(Mode mode, const Configuration& configur
     list.push_back("-Wl,-mllvm,-" + option);
   if (command.action == Action::kPartialLink) {
     AppendArguments(configuration, command, list);
+    if (command.glibc_behavior)
+      Append(list, {"-x", "none", configuration.runtime + "/glibc_mark.o"});
     Append(list, {"-o", command.output});
     return list;
   }

@@ -1,7 +1,7 @@
 // -fglibc-behavior: links the variants of sdk/libc/glibc in place of the C library's functions.
 //
-// Builds often pass their options only to the compiler, so an object that was compiled with this one
-// has the mark of sdk/runtime/glibc_mark.ll, and asks the link for the variants by itself.
+// Builds often pass their options only to the compiler, so an object that was compiled with this
+// one has the mark of sdk/runtime/glibc_mark.ll, and asks the link for the variants by itself.
 
 #ifndef BACKTAB_SDK_DRIVER_GLIBC_BEHAVIOR_H_
 #define BACKTAB_SDK_DRIVER_GLIBC_BEHAVIOR_H_

@@ -30,6 +30,9 @@ bool AddOptionsFor(std::string_view messages, std::vector<std::string>& options)
     add("-DBACKTAB_OWN_ASSERT_NAMES");
     add("-Uassert_perror");  // A precompiled header has the macro already.
   }
+  // If a C++ program passes its own function of this usual name as a value, no message names the
+  // header of the other overload.
+  if (Mentions(messages, "on_exit")) add("-DBACKTAB_OWN_ON_EXIT");
   constexpr std::string_view kFolder = "/include/bits/glibc/";
   for (std::size_t at = 0; (at = messages.find(kFolder, at)) != std::string_view::npos;) {
     at += kFolder.size();

@@ -66,7 +66,8 @@ bool IsForWholeProgram(std::string_view option) {
 bool IsSwitchOfLink(std::string_view option) {
   PassSwitches ignored;
   return ParsePassSwitch(option, ignored) || option == "-fprocesses" ||
-         option == "-fno-processes" || option == "-fglibc-behavior" || option == "--plain-exit" || option == "--no-component";
+         option == "-fno-processes" || option == "-fglibc-behavior" || option == "--plain-exit" ||
+         option == "--no-component";
 }
 
 // Follows a command line, and finds the files that it names.

@@ -136,6 +136,7 @@ static void Free(void *block) {
 
 static void *Reallocate(void *block, size_t size) {
   if (!block) return Allocate(size);
+  if (size == 0 && __glibc_behavior) return Free(block), NULL;
   BreakSeal(block, "realloc after free", "realloc of an invalid pointer or an overflowed block");
   const size_t old_size = UsableSize(block);
   // A small block always moves when it grows, which exposes the pointers that were left behind.

@@ -61,7 +61,7 @@ $(shell mkdir -p libc kernel $(out)/gate $(out)/glibc $(out)/reactor $(out)/shar
 
 runtime: headers.copied $(addprefix $(out)/,libc.a simd/libc.a glibc/libc.a libkernel.a libmissing.a libwasi.a \
     gate/libkernel.a shared/libkernel.a libprocesses.a libsimulation.a processes_type.o \
-    crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc glibc_mark.bc \
+    crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc glibc_mark.bc glibc_mark.o \
     reactor/crt1.o reactor.o reactor_main.o)
 
 # ---- The first build ----
@@ -197,6 +197,9 @@ $(out)/terminate.o: sdk/runtime/terminate.cc $(rules)
 
 $(out)/%.bc: sdk/runtime/%.ll
 	$(clang) $(target) -w -emit-llvm -c $< -o $@
+
+$(out)/glibc_mark.o: $(out)/glibc_mark.bc $(out)/mark.bc
+	$(clang) $(target) -w -Xclang -mlink-bitcode-file -Xclang $(out)/mark.bc -c $< -o $@
 
 # The status of exit-with-code needs a component type, too.
 $(out)/exit.o: sdk/runtime/exit.c sdk/runtime/exit.wit sdk/link/component-type.mjs $(rules)

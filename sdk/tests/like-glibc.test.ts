@@ -56,6 +56,7 @@ test('-fglibc-behavior works if only the compiler or only the linker gets it', a
     ['-fglibc-behavior', 'zone.o', 'GMT'],
     ['-fglibc-behavior -g', '-L. -lzone', 'GMT'],
     ['-fglibc-behavior -flto', 'zone.o -O2 -s', 'GMT'],
+    ['', '-c && "$0" -shared -fglibc-behavior zone.o -o libown.so && "$0" main.o -L. -lown', 'GMT'],
     ['', 'zone.o -lc -fglibc-behavior', 'GMT'],
     ['', 'zone.o -fsimulation -fglibc-behavior', 'GMT'],
   ] as const) {

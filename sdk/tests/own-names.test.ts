@@ -144,8 +144,13 @@ const ownGlibcNames = [
    int seven(void) { return pthread_rwlockattr_setkind_np(0, 7); }`,
   `static int on_exit = 3;
    struct random_data { int own; };
-   static const int CHAR_WIDTH = 4;
-   int seven(void) { struct random_data data = {on_exit}; return data.own + CHAR_WIDTH; }`,
+   static const int INT_WIDTH = 4;
+   int seven(void) { struct random_data data = {on_exit}; return data.own + INT_WIDTH; }`,
+  `#ifndef CHAR_WIDTH
+   #define CHAR_WIDTH 7
+   #endif
+   static int on_exit(void) { return CHAR_WIDTH; }
+   int seven(void) { __auto_type own = on_exit; return own(); }`,
   `enum { REG_EAX = 5, REG_EIP };
    typedef long loff_t;
    #define M_ARENA_MAX 1

@@ -32,7 +32,8 @@ static bool CompleteDate(struct tm *time, const struct tm *now) {
   const bool has_day = time->tm_mday != kUnset;
   const bool has_month = time->tm_mon != kUnset;
   const bool has_year = time->tm_year != kUnset;
-  if (!has_year) time->tm_year = now->tm_year + (has_month && !has_day && time->tm_mon < now->tm_mon);
+  if (!has_year)
+    time->tm_year = now->tm_year + (has_month && !has_day && time->tm_mon < now->tm_mon);
   if (!has_month) time->tm_mon = now->tm_mon;
   const long long year = time->tm_year + 1900LL;
   const int before = DaysBefore(year, time->tm_mon);
@@ -49,7 +50,8 @@ static bool CompleteDate(struct tm *time, const struct tm *now) {
 static int Complete(struct tm *parts) {
   struct tm now;
   localtime_r(&(time_t){time(NULL)}, &now);
-  const bool has_time = parts->tm_hour != kUnset || parts->tm_min != kUnset || parts->tm_sec != kUnset;
+  const bool has_time =
+      parts->tm_hour != kUnset || parts->tm_min != kUnset || parts->tm_sec != kUnset;
   if (parts->tm_hour == kUnset) parts->tm_hour = has_time ? 0 : now.tm_hour;
   if (parts->tm_min == kUnset) parts->tm_min = has_time ? 0 : now.tm_min;
   if (parts->tm_sec == kUnset) parts->tm_sec = has_time ? 0 : now.tm_sec;

@@ -37,7 +37,8 @@ static bool ReadNumber(Reader *reader, int *result, int least, int most, int dig
   const bool stops_early = __glibc_behavior || *reader->rest == '%';
   long long value = 0;
   do value = value * 10 + (*reader->text++ - '0');
-  while (--digits > 0 && isdigit((unsigned char)*reader->text) && value * (stops_early ? 10 : 1) <= most);
+  while (--digits > 0 && isdigit((unsigned char)*reader->text) &&
+         value * (stops_early ? 10 : 1) <= most);
   if (value < least || value > most) return false;
   *result = (int)value;
   return true;
@@ -92,7 +93,8 @@ static bool ReadOffset(Reader *reader) {
   int digits = 0;
   for (; sign != 'Z' && digits < 4 && isdigit((unsigned char)*reader->text); ++digits) {
     value = value * 10 + (*reader->text++ - '0');
-    if (digits == 1 && reader->text[0] == ':' && isdigit((unsigned char)reader->text[1])) ++reader->text;
+    if (digits == 1 && reader->text[0] == ':' && isdigit((unsigned char)reader->text[1]))
+      ++reader->text;
   }
   if (digits == 2) value *= 100;
   if ((sign != 'Z' && digits != 2 && digits != 4) || value % 100 >= 60) return false;
@@ -102,19 +104,19 @@ static bool ReadOffset(Reader *reader) {
 
 static void ReadZone(Reader *reader) {
   SkipSpaces(reader);
-  const char *const name = reader->text;
-  // glibc takes all up to the next space, even if the format expects some of it.
-  const char stop[] = {reader->rest[0], '\0'};
-  const char *const stops = __glibc_behavior ? "" : *stop != '%' ? stop : "+-0123456789";
-  while (!isspace((unsigned char)*reader->text) &&
-         !strchr(reader->text == name || isalpha((unsigned char)*reader->text) ? "" : stops, *reader->text)) {
-    ++reader->text;
+  if (__glibc_behavior) {
+    reader->text += strcspn(reader->text, " \t\n\v\f\r");
+    return;
   }
-  const size_t size = reader->text - name;
-  for (int i = 1; i >= 0 && size > 0 && !__glibc_behavior; --i) {
-    if (tzname[i] && strlen(tzname[i]) == size && !memcmp(tzname[i], name, size))
-      reader->time->tm_isdst = i;
+  for (int i = 0; i < 2; ++i) {
+    const size_t size = tzname[i] ? strlen(tzname[i]) : 0;
+    if (size == 0 || strncmp(reader->text, tzname[i], size) != 0) continue;
+    if (isalpha((unsigned char)reader->text[size])) continue;
+    reader->time->tm_isdst = i;
+    reader->text += size;
+    return;
   }
+  while (isalpha((unsigned char)*reader->text)) ++reader->text;
 }
 
 static bool Follow(Reader *reader, const char *format, const char *after);
@@ -126,7 +128,8 @@ static bool ReadDate(Reader *reader) {
   // The year has any number of digits, but the width limits the whole date.
   const int width = reader->width;
   const char *const start = reader->text;
-  return Follow(reader, "%12Y-%m-%d", after) && (width == 0 || reader->text - start <= width + sign);
+  return Follow(reader, "%12Y-%m-%d", after) &&
+         (width == 0 || reader->text - start <= width + sign);
 }
 
 static bool ReadField(Reader *reader, char letter) {
@@ -175,7 +178,7 @@ static bool ReadField(Reader *reader, char letter) {
       reader->weeks_begin_on_monday = letter == 'W';
       return ReadNumber(reader, &reader->week, 0, 53, 2);
     case 'V': return ReadNumber(reader, &number, 0, 53, 2);
-    case 'y': return ReadNumber(reader, &reader->short_year, 0, 99, 2);
+    case 'y': return ReadYear(reader, &reader->short_year, 2);
     case 'Y':
       if (!ReadYear(reader, &number, 4)) return false;
       time->tm_year = number - 1900;

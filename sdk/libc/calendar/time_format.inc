@@ -119,7 +119,7 @@ static void PutDate(Output *output, Style style, const struct tm *time) {
 static void PutOffset(Output *output, const Style *style, const struct tm *time) {
   const long minutes = time->__tm_gmtoff / 60;
   if (time->tm_isdst < 0) return;
-  if (style->padding == '_' || (style->padding == '-' && __glibc_behavior)) {
+  if (__glibc_behavior && (style->padding == '_' || style->padding == '-')) {
     // glibc pads between the sign and the digits.
     Repeat(output, time->__tm_gmtoff < 0 ? '-' : '+', 1);
     const long magnitude = minutes < 0 ? -minutes : minutes;

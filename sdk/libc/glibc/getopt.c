@@ -125,7 +125,8 @@ int __next_option(OptionCall call) {
   if (call.names && (has_two_dashes ||
                      (call.is_long_only && (word[2] != '\0' || !strchr(call.letters, word[1]))))) {
     ++optind;
-    const int result = call.take_name(&call, has_two_dashes ? "--" : "-", word + 1 + has_two_dashes);
+    const int result =
+        call.take_name(&call, has_two_dashes ? "--" : "-", word + 1 + has_two_dashes);
     if (result != kIsLetters) return result;
     --optind;
   }

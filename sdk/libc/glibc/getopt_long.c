@@ -45,7 +45,8 @@ static int TakeName(const OptionCall *call, const char *prefix, char *text) {
   const char *const program = call->words[0];
   const struct option *const option = Find(call->names, text);
   if (!option && prefix[1] == '\0' && strchr(call->letters, *text)) return kIsLetters;
-  if (!option) __complain_of_option(call, "%s: unrecognized option '%s%s'\n", program, prefix, text);
+  if (!option)
+    __complain_of_option(call, "%s: unrecognized option '%s%s'\n", program, prefix, text);
   if (!option || ComplainIfAmbiguous(call, option, prefix, text)) {
     optopt = 0;
     return '?';

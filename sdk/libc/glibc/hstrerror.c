@@ -3,10 +3,8 @@
 
 const char *hstrerror(int code) {
   static const char *const kTexts[] = {
-      "Resolver Error 0 (no error)",
-      "Unknown host",
-      "Host name lookup failure",
-      "Unknown server error",
+      "Resolver Error 0 (no error)",     "Unknown host",
+      "Host name lookup failure",        "Unknown server error",
       "No address associated with name",
   };
   if (code < 0) return "Resolver internal error";

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "error_text.h"
+
 #undef weak_alias
 #define weak_alias(name, alias)
 static __attribute__((unused)) char *MuslText(int number);
@@ -87,13 +89,18 @@ static const char *const kTexts[] = {
     [EHWPOISON] = "Memory page has hardware error",
 };
 
-char *strerror(int number) {
+char *__error_text(int number, char buffer[kErrorTextSize]) {
   const size_t index = number;
   if (index < sizeof kTexts / sizeof *kTexts && kTexts[index]) return (char *)kTexts[index];
-  if (index < sizeof errmsgidx / sizeof *errmsgidx && errmsgidx[index] != 0) return MuslText(number);
-  static _Thread_local char text[sizeof "Unknown error -2147483648"];
-  sprintf(text, "Unknown error %d", number);
-  return text;
+  if (index < sizeof errmsgidx / sizeof *errmsgidx && errmsgidx[index] != 0)
+    return MuslText(number);
+  sprintf(buffer, "Unknown error %d", number);
+  return buffer;
+}
+
+weak char *strerror(int number) {
+  static _Thread_local char buffer[kErrorTextSize];
+  return __error_text(number, buffer);
 }
 
 weak char *strerror_l(int number, locale_t locale) {

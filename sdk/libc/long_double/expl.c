@@ -1,5 +1,3 @@
 #include "pair.h"
 
-long double expl(long double x) {
-  return ExpOfPair((Pair){x, 0});
-}
+long double expl(long double x) { return ExpOfPair((Pair){x, 0}); }

@@ -1,5 +1,3 @@
 #include "pair.h"
 
-long double logl(long double x) {
-  return ScaledLog(x, (Pair){1, 0});
-}
+long double logl(long double x) { return ScaledLog(x, (Pair){1, 0}); }

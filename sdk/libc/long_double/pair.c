@@ -1,7 +1,9 @@
 #include "pair.h"
 
-static const Pair kLogOfTwo = {0x1.62e42fefa39ef35793c7673007e6p-1L, -0x1.2a17e1979b31ace93a4ebe5d148fp-117L};
-static const Pair kTwoThirds = {0x1.5555555555555555555555555555p-1L, 0x1.5555555555555555555555555555p-115L};
+static const Pair kLogOfTwo = {0x1.62e42fefa39ef35793c7673007e6p-1L,
+                               -0x1.2a17e1979b31ace93a4ebe5d148fp-117L};
+static const Pair kTwoThirds = {0x1.5555555555555555555555555555p-1L,
+                                0x1.5555555555555555555555555555p-115L};
 
 static Pair Sum(long double a, long double b) {
   const long double sum = a + b;
@@ -25,7 +27,8 @@ Pair __pair_multiply(Pair a, Pair b) {
   const Pair x = Halves(a.high);
   const Pair y = Halves(b.high);
   const long double product = a.high * b.high;
-  const long double error = x.high * y.high - product + x.high * y.low + x.low * y.high + x.low * y.low;
+  const long double error =
+      x.high * y.high - product + x.high * y.low + x.low * y.high + x.low * y.low;
   return Sum(product, error + (a.high * b.low + a.low * b.high));
 }
 

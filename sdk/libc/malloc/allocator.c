@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../behavior/behavior.h"
 #include "heap_pages.h"
 
 static void *MapSegment(size_t size);

@@ -96,6 +96,7 @@ static void *CachedCalloc(size_t count, size_t size) {
 
 static void *CachedRealloc(void *block, size_t size) {
   if (!block) return CachedMalloc(size);
+  if (size == 0 && __glibc_behavior) return CachedFree(block), NULL;
   if (flag4inuse(mem2chunk(block))) DoubleFreeOrCorruption();
   const size_t old_size = dlmalloc_usable_size(block);
   void *const larger = size > old_size ? TakeCached(size) : NULL;

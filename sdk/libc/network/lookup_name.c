@@ -109,7 +109,8 @@ static int add_named(struct results *results, const char *name, char *canonical,
   if (parsed < 0) return parsed;
   if (parsed > 0) {
     // As in glibc, ::ffff:127.0.0.1 is also an address of IPv4.
-    if (results->family == AF_INET && literal.family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(literal.addr)) {
+    if (results->family == AF_INET && literal.family == AF_INET6 &&
+        IN6_IS_ADDR_V4MAPPED(literal.addr)) {
       literal.family = AF_INET;
       memmove(literal.addr, literal.addr + 12, 4);
     }

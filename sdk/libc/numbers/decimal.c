@@ -21,9 +21,7 @@ struct Decimal {
   bool is_truncated;
 };
 
-static inline unsigned Peek(const char *at) {
-  return (unsigned char)*at;
-}
+static inline unsigned Peek(const char *at) { return (unsigned char)*at; }
 
 static inline const char *ReadSign(const char *at, bool *is_negative) {
   *is_negative = Peek(at) == '-';

@@ -12,7 +12,8 @@ weak int strfromf(char *restrict text, size_t size, const char *restrict format,
 }
 
 // The format has at most a precision between the percent sign and its letter.
-weak int strfroml(char *restrict text, size_t size, const char *restrict format, long double value) {
+weak int strfroml(char *restrict text, size_t size, const char *restrict format,
+                  long double value) {
   const int precision = format[1] == '.' ? (int)strtol(format + 2, NULL, 10) : -1;
   return snprintf(text, size, (char[]){'%', '.', '*', 'L', format[strlen(format) - 1], '\0'},
                   precision, value);

@@ -3,10 +3,10 @@
 #include <locale.h>
 #include <stdlib.h>
 
-#define DEFINE(Type, name)                                                                       \
+#define DEFINE(Type, name)                                                                        \
   weak Type name##_l(const char *restrict text, char **restrict end, int base, locale_t locale) { \
-    (void)locale;                                                                                \
-    return name(text, end, base);                                                                \
+    (void)locale;                                                                                 \
+    return name(text, end, base);                                                                 \
   }
 
 DEFINE(long, strtol)

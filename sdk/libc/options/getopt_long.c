@@ -30,7 +30,8 @@ int getopt_long(int count, char *const *words, const char *letters, const struct
   const int alias = is_long ? FindAlias(words[next] + 2, names) : -1;
   if (alias < 0) return TakeOption(count, words, letters, names, index);
   int found = -1;
-  const int result = TakeOption(count, words, letters, (struct option[]){names[alias], {0}}, &found);
+  const int result =
+      TakeOption(count, words, letters, (struct option[]){names[alias], {0}}, &found);
   if (index && found == 0) *index = alias;
   return result;
 }

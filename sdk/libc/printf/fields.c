@@ -38,7 +38,8 @@ static char HexDigit(unsigned value, int letter) {
 }
 
 static char *AppendSign(char *end, int flags, bool is_negative) {
-  if (is_negative || (flags & (kPlus | kSpace))) *end++ = is_negative ? '-' : flags & kPlus ? '+' : ' ';
+  if (is_negative || (flags & (kPlus | kSpace)))
+    *end++ = is_negative ? '-' : flags & kPlus ? '+' : ' ';
   return end;
 }
 
@@ -60,7 +61,8 @@ int __put_integer(FILE *file, const Field *field, unsigned long long value) {
   char *prefix_end = prefix;
   const int letter = field->letter;
   int least = field->precision == kNoPrecision ? 1 : field->precision;
-  if (letter == 'p' && !__glibc_behavior && field->precision != kNoPrecision && least < 8) least = 8;
+  if (letter == 'p' && !__glibc_behavior && field->precision != kNoPrecision && least < 8)
+    least = 8;
   if (letter == 'd' || letter == 'i') {
     prefix_end = AppendSign(prefix, field->flags, (long long)value < 0);
     digits = Decimal(end, (long long)value < 0 ? -value : value);

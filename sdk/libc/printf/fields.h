@@ -39,7 +39,7 @@ hidden int __put_float(FILE *file, const Field *field, long double value);
 // Repeats a conversion that means nothing, without its last letter.
 hidden int __put_unknown(FILE *file, const Field *field);
 
-// The text of %m. `buffer` has room for any int.
+// The text of %m. `buffer` has kErrorTextSize bytes.
 hidden const char *__describe_errno(int number, bool is_alternate, char *buffer);
 
 #endif  // BACKTAB_LIBC_PRINTF_FIELDS_H_

@@ -6,6 +6,7 @@
 #include <wchar.h>
 
 #include "../behavior/behavior.h"
+#include "../glibc/error_text.h"
 #include "fields.h"
 #include "length.inc"
 
@@ -155,7 +156,7 @@ static int PutField(Output output, Field *field, const Argument *argument, int c
     case 'C':
       return PutCharacterField(output, field, (int)argument->integer, is_wide);
     case 'm': {
-      char buffer[sizeof "-2147483648"];
+      char buffer[kErrorTextSize];
       const char *const text = __describe_errno(error, field->flags & kAlternate, buffer);
       return PutStringField(output, field, text, false);
     }

@@ -12,7 +12,8 @@ static __attribute__((unused)) __typeof(execvp) Unused, AlsoUnused;
 #include <src/process/execvp.c>  // NOLINT(bugprone-suspicious-include)
 #undef execvp
 
-static int RunProgramOrScript(const char *path, char *const arguments[], char *const environment[]) {
+static int RunProgramOrScript(const char *path, char *const arguments[],
+                              char *const environment[]) {
   execve(path, arguments, environment);
   if (errno != ENOEXEC) return -1;
   size_t count = 1;

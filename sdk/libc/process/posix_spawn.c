@@ -10,7 +10,7 @@ static long Act(const char *path, int descriptor, int to_parent) {
 }
 
 // musl's only switch is over the command of the action `op`.
-#define switch(command)                                                     \
+#define switch(command)                                                               \
   if ((command) == kCallsFunction && (ret = Act(op->path, op->fd, p)) < 0) goto fail; \
   switch (command)
 #include <src/process/posix_spawn.c>  // NOLINT(bugprone-suspicious-include)

@@ -36,6 +36,7 @@ weak int posix_spawn_file_actions_addclosefrom_np(posix_spawn_file_actions_t *ac
   return Add(actions, CloseFrom, first);
 }
 
-weak int posix_spawn_file_actions_addtcsetpgrp_np(posix_spawn_file_actions_t *actions, int terminal) {
+weak int posix_spawn_file_actions_addtcsetpgrp_np(posix_spawn_file_actions_t *actions,
+                                                  int terminal) {
   return Add(actions, TakeTerminal, terminal);
 }

@@ -6,7 +6,8 @@
 static const unsigned long long kMultiplier = 0x5deece66d;
 enum { kIncrement = 0xb };
 
-static void Configure(struct drand48_data *generator, unsigned long long multiplier, int increment) {
+static void Configure(struct drand48_data *generator, unsigned long long multiplier,
+                      int increment) {
   generator->__a = multiplier;
   generator->__c = increment;
   generator->__init = 1;
@@ -61,6 +62,7 @@ weak int srand48_r(long seed, struct drand48_data *generator) {
 
 weak int lcong48_r(unsigned short values[7], struct drand48_data *generator) {
   memcpy(generator->__x, values, sizeof generator->__x);
-  Configure(generator, (uint64_t)values[5] << 32 | (uint64_t)values[4] << 16 | values[3], values[6]);
+  Configure(generator, (uint64_t)values[5] << 32 | (uint64_t)values[4] << 16 | values[3],
+            values[6]);
   return 0;
 }

@@ -1,11 +1,11 @@
 // glibc's generator: each number is the sum of two earlier ones. The word before the state holds
 // the generator's kind and place while it is not in use.
 #define _GNU_SOURCE
+#include "random_r.h"
+
 #include <errno.h>
 #include <stdint.h>
 #include <stdlib.h>
-
-#include "random_r.h"
 
 enum { kKinds = 5 };
 static const struct {
@@ -55,8 +55,8 @@ static void Resume(struct random_data *generator, char *buffer, int kind, int pl
   const int words = kShapes[kind].words;
   const int distance = kShapes[kind].distance;
   const int front = kind == 0 ? 0 : (place + distance) % words;
-  *generator =
-      (struct random_data){state + front, state + place, state, kind, words, distance, state + words};
+  *generator = (struct random_data){state + front, state + place, state,        kind,
+                                    words,         distance,      state + words};
 }
 
 int __initstate_r(unsigned seed, char *buffer, size_t size, struct random_data *generator) {

@@ -126,7 +126,7 @@ static bool ReadFloat(Field *field, Spelling *spelling) {
     const char *word = (Next(field) | ' ') == 'n' ? "nan" : "inf";
     if (!SkipWord(field, word)) return false;
     if (*word == 'i' && (Next(field) | ' ') == 'i' && !SkipWord(field, "inity")) return false;
-    if (*word == 'n') SkipPayload(field);
+    if (*word == 'n' && !__glibc_behavior) SkipPayload(field);
     for (; *word != '\0'; ++word) Spell(spelling, *word);
     return true;
   }
@@ -160,7 +160,10 @@ static Outcome ScanFloat(Field *field) {
   const Outcome outcome = spelling.lacks_memory ? kFailure : is_number ? kDone : kMismatch;
   if (outcome == kDone && field->target) {
     const Length length = field->length;
-    __store_float(field->target, length == kLongLong ? kLongDouble : length == kLong ? kDouble : kFloat,
+    __store_float(field->target,
+                  length == kLongLong ? kLongDouble
+                  : length == kLong   ? kDouble
+                                      : kFloat,
                   spelling.text);
   }
   if (spelling.text != spelling.first) free(spelling.text);

@@ -20,10 +20,12 @@ typedef struct {
 // Finds the range that begins at `each`, and returns the start of the next.
 static const Char *TakeRange(const Set *set, const Char *each, int *low, int *high) {
   *low = *high = ValueOf(*each);
-  if (*each == '-' && each > set->first && each + 1 < set->end &&
-      ValueOf(each[-1]) <= ValueOf(each[1])) {
-    *low = ValueOf(each[-1]);
+  if (*each == '-' && each > set->first && each + 1 < set->end) {
+    // glibc takes the hyphen of a reversed range for a member, and musl does not.
+    const bool is_reversed = ValueOf(each[-1]) > ValueOf(each[1]);
+    if (is_reversed && __glibc_behavior) return each + 1;
     *high = ValueOf(*++each);
+    *low = is_reversed ? *high : ValueOf(each[-2]);
   }
   return each + 1;
 }

@@ -9,7 +9,9 @@ static int BeginWriting(FILE *file);
 #undef __towrite
 
 int __towrite(FILE *file) {
-  if (file->rpos != file->rend && !(file->flags & F_NOWR)) {
+  if (file->flags & F_NOWR) {
+    errno = EBADF;
+  } else if (file->rpos != file->rend) {
     const int error = errno;
     file->seek(file, file->rpos - file->rend, SEEK_CUR);
     errno = error;

@@ -7,7 +7,9 @@
 
 static bool MakeRoom(FILE *file) {
   const bool is_moved = file->pushback && file->rend == file->pushback + file->pushback_size;
-  if (file->rpos > (is_moved ? file->pushback : file->buf - UNGET)) return true;
+  const unsigned char *const start = is_moved ? file->pushback : file->buf - UNGET;
+  // After setvbuf, the bytes may still be in the earlier buffer.
+  if (file->rpos > start && (is_moved || file->rend <= file->buf + file->buf_size)) return true;
   const size_t unread = file->rend - file->rpos;
   const size_t size = 2 * unread + UNGET;
   unsigned char *const larger = malloc(size);

@@ -33,7 +33,8 @@ char *strcasestr(const char *text, const char *word) {
   }
   for (; hash != wanted || strncasecmp(text, word, size) != 0; ++text) {
     if (text[size] == '\0') return NULL;
-    hash = Step(hash, Folded(text[size]) + INT32_MAX - (uint64_t)weight * Folded(*text) % INT32_MAX);
+    hash =
+        Step(hash, Folded(text[size]) + INT32_MAX - (uint64_t)weight * Folded(*text) % INT32_MAX);
   }
   return (char *)text;
 }

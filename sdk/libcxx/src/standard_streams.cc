@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cwchar>
 #include <limits>
 
@@ -31,11 +32,12 @@ streamoff __seek_file(FILE* file, streamoff offset, ios_base::seekdir direction)
   return moves && fseeko(file, offset, whence) != 0 ? -1 : ftello(file);
 }
 
+// fputwc would tie the stream to the present locale, also for wprintf.
 wint_t __put_wide(wchar_t character, FILE* file) {
-  const wint_t result = fputwc(character, file);
-  if (result != WEOF || errno != EILSEQ) return result;
-  clearerr(file);
-  return fputwc(L'?', file);
+  char bytes[MB_LEN_MAX] = "?";
+  size_t size = wcrtomb(bytes, character, nullptr);
+  if (size == static_cast<size_t>(-1)) size = 1;
+  return fwrite(bytes, 1, size, file) == size ? character : WEOF;
 }
 
 _LIBCPP_END_NAMESPACE_STD

@@ -23,7 +23,8 @@ int main(void) {
   printf("printf %p %.3s %a %#m\n", NULL, (char *)NULL, 5e-324);
   char text[64];
   long long number = 0;
-  printf("scanf %d %d ", sscanf("abc", "%5c", text), sscanf("18446744073709551615", "%lld", &number));
+  printf("scanf %d %d ", sscanf("abc", "%5c", text),
+         sscanf("18446744073709551615", "%lld", &number));
   printf("%lld\n", number);
 
   struct tm time = *gmtime(&(time_t){0});
@@ -43,6 +44,7 @@ int main(void) {
          Parsed("3 PM", "%H %p").tm_hour, Parsed("-5", "%Y").tm_year + 1900,
          Parsed("12345-01-01", "%F").tm_year + 1900, !Parsed("(UTC)", "(%Z)").tm_isdst);
   volatile double infinity = -INFINITY;
-  printf("rand %d, locale %s, isinf %d\n", rand(), setlocale(LC_ALL, "de_DE.UTF-8"), isinf(infinity));
+  printf("rand %d, locale %s, isinf %d\n", rand(), setlocale(LC_ALL, "de_DE.UTF-8"),
+         isinf(infinity));
 }
 // NOLINTEND

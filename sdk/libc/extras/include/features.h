@@ -9,7 +9,7 @@
 #endif
 
 #if defined(_GNU_SOURCE) || defined(_ISOC2X_SOURCE) || defined(_ISOC23_SOURCE) || \
-    defined(__STDC_WANT_IEC_60559_BFP_EXT__) ||                                  \
+    defined(__STDC_WANT_IEC_60559_BFP_EXT__) ||                                   \
     (defined(__STDC_VERSION__) && __STDC_VERSION__ > 201710L)
 #define __BACKTAB_USE_C23 1
 #endif

@@ -29,10 +29,12 @@ union ieee754_double {
 union ieee854_long_double {
   long double d;
   struct {
-    unsigned mantissa3 : 32, mantissa2 : 32, mantissa1 : 32, mantissa0 : 16, exponent : 15, negative : 1;
+    unsigned mantissa3 : 32, mantissa2 : 32, mantissa1 : 32, mantissa0 : 16, exponent : 15,
+        negative : 1;
   } ieee;
   struct {
-    unsigned mantissa3 : 32, mantissa2 : 32, mantissa1 : 32, mantissa0 : 15, quiet_nan : 1, exponent : 15, negative : 1;
+    unsigned mantissa3 : 32, mantissa2 : 32, mantissa1 : 32, mantissa0 : 15, quiet_nan : 1,
+        exponent : 15, negative : 1;
   } ieee_nan;
 };
 

@@ -8,11 +8,11 @@
 #ifdef __cplusplus
 extern "C" {
 #endif
-#include <bits/glibc/totalorder.h>
-#include <bits/glibc/payloads.h>
-#include <bits/glibc/nextup.h>
-#include <bits/glibc/roundeven.h>
 #include <bits/glibc/issignaling.h>
+#include <bits/glibc/nextup.h>
+#include <bits/glibc/payloads.h>
+#include <bits/glibc/roundeven.h>
+#include <bits/glibc/totalorder.h>
 #ifdef __cplusplus
 }
 #endif

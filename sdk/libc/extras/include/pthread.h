@@ -58,8 +58,8 @@ int pthread_clockjoin_np(pthread_t, void **, clockid_t, const struct timespec *)
 int pthread_yield(void);
 #if defined(_GNU_SOURCE) || defined(_BSD_SOURCE) || defined(_XOPEN_SOURCE)
 #include <bits/glibc/rwlock_kinds.h>
-#include <bits/glibc/rwlockattr_setkind_np.h>
 #include <bits/glibc/rwlockattr_getkind_np.h>
+#include <bits/glibc/rwlockattr_setkind_np.h>
 #endif
 #ifdef _GNU_SOURCE
 int pthread_attr_getaffinity_np(const pthread_attr_t *, size_t, cpu_set_t *);

@@ -44,9 +44,9 @@ unsigned arc4random_uniform(unsigned);
 long long strtoq(const char *, char **, int);
 unsigned long long strtouq(const char *, char **, int);
 int rpmatch(const char *);
+#include <bits/glibc/drand48_r.h>
 #include <bits/glibc/on_exit.h>
 #include <bits/glibc/random_r.h>
-#include <bits/glibc/drand48_r.h>
 #endif
 
 #ifdef _GNU_SOURCE

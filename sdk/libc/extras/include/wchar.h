@@ -8,8 +8,8 @@
 #ifdef __cplusplus
 extern "C" {
 #endif
-#include <bits/glibc/wmempcpy.h>
 #include <bits/glibc/wcschrnul.h>
+#include <bits/glibc/wmempcpy.h>
 #ifdef __cplusplus
 }
 #endif

@@ -1,6 +1,8 @@
 // pubsetbuf on a string buffer, after which the stream works on the caller's array.
 #pragma once
 
+#include <__additions/behavior.h>
+
 _LIBCPP_BEGIN_NAMESPACE_STD
 
 // A friend of basic_stringbuf.
@@ -8,6 +10,8 @@ struct __borrowed_array {
   template <class _Buffer>
   static void __use(_Buffer& __buffer, typename _Buffer::char_type* __array, streamsize __size) {
     if (__array == nullptr || __size < 0) return;
+    // libstdc++ drops what there is to read.
+    if (!__glibc_behavior && __buffer.gptr() != __buffer.egptr()) return;
     __buffer.__str_.clear();
     if (__size == 0) return __buffer.__init_buf_ptrs();
     __point_at(__buffer, __array, __size, 0, 0);

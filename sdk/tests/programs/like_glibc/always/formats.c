@@ -17,7 +17,8 @@ static void ScanNumbers(void) {
   printf("%g %s\n", real, rest);
   free(rest);
   int n[11] = {0};
-  sscanf("1 2", "%11$d %1$d", n, n + 1, n + 2, n + 3, n + 4, n + 5, n + 6, n + 7, n + 8, n + 9, n + 10);
+  sscanf("1 2", "%11$d %1$d", n, n + 1, n + 2, n + 3, n + 4, n + 5, n + 6, n + 7, n + 8, n + 9,
+         n + 10);
   printf("%11$d %1$*10$d|\n", n[0], 0, 0, 0, 0, 0, 0, 0, 0, -4, n[10]);
 }
 // NOLINTEND(bugprone-unchecked-string-to-number-conversion)

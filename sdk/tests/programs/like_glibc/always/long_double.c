@@ -4,7 +4,9 @@
 
 #include "../choices.h"
 
-static int IsClose(long double a, long double b) { return fabsl(a - b) <= 64 * LDBL_EPSILON * fabsl(b); }
+static int IsClose(long double a, long double b) {
+  return fabsl(a - b) <= 64 * LDBL_EPSILON * fabsl(b);
+}
 
 int main(void) {
   int wrong = 0;

@@ -1,3 +1,4 @@
+#include <errno.h>
 #include <stdio.h>
 
 static void PushBackMuch(void) {
@@ -31,7 +32,21 @@ static void Overfill(void) {
   fclose(file);
 }
 
+static void Append(void) {
+  FILE *file = fopen("log", "w");
+  if (!file) return;
+  fputs("12345", file);
+  fclose(file);
+  file = fopen("log", "a");
+  if (!file) return;
+  printf("%ld ", ftell(file));
+  errno = 0;
+  printf("%d\n", getc(file) == EOF && errno == EBADF);
+  fclose(file);
+}
+
 int main(void) {
+  Append();
   PushBackMuch();
   WriteAfterReading();
   Overfill();

@@ -5,8 +5,8 @@
 
 int main(void) {
   static int flag;
-  static const struct option kNames[] = {{"alpha", 0, NULL, 'a'},  {"beta", 1, NULL, 'b'},
-                                         {"color", 2, NULL, 300},  {"colour", 2, NULL, 300},
+  static const struct option kNames[] = {{"alpha", 0, NULL, 'a'}, {"beta", 1, NULL, 'b'},
+                                         {"color", 2, NULL, 300}, {"colour", 2, NULL, 300},
                                          {"column", 0, &flag, 7}, {0}};
   setvbuf(stdout, NULL, _IONBF, 0);
   dup2(1, 2);

@@ -7,11 +7,13 @@ int main(void) {
     char format[64] = "";
     AddOneOf(format, "%|%|%|%|%|%*|%'|%I| %|1%|%%%");
     AddOneOf(format, "|||1|2|3|5");
-    AddOneOf(format, "d|hhd|hu|Lu|qd|lli|i|x|jX|o|f|lf|le|lg|a|s|c|ls|lc|[0-9a-f]|[^x.]|[]-]|[9-1]|y");
+    AddOneOf(format,
+             "d|hhd|hu|Lu|qd|lli|i|x|jX|o|f|lf|le|lg|a|s|c|ls|lc|[0-9a-f]|[^x.]|[]-]|[9-1]|y");
     strcat(format, "%n");
     char text[128] = "";
     for (int i = Below(5); i > 0; --i) {
-      AddOneOf(text, "0|1|7|9|42|-|+|.|e|E|x|0x|p|f| |%|inf|inity|nan|]|4294967297|9223372036854775808");
+      AddOneOf(text,
+               "0|1|7|9|42|-|+|.|e|E|x|0x|p|f| |%|inf|inity|nan|]|4294967297|9223372036854775808");
     }
     _Alignas(16) unsigned char stored[2][512] = {0};
     int taken[2] = {-1, -1};

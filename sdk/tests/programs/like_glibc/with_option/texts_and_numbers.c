@@ -10,13 +10,32 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <wchar.h>
 
 static void ShowLocale(const char *name) {
   const int exists = setlocale(LC_ALL, name) != NULL;
   printf("'%s' %d %s %s\n", name, exists, setlocale(LC_ALL, NULL), nl_langinfo(CODESET));
 }
 
+static void UseStreams(void) {
+  char *text = NULL;
+  size_t size = 0;
+  FILE *file = open_memstream(&text, &size);
+  fputs("hello", file);
+  fseek(file, 2, SEEK_SET);
+  fclose(file);
+  printf("%zu %s ", size, text);
+  printf("%d ", realloc(text, 0) == NULL);  // NOLINT
+  file = tmpfile();
+  printf("%d\n", fwprintf(file, L"a\u00e9b"));
+  fclose(file);
+}
+
 int main(void) {
+  UseStreams();
+  errno = 0;
+  const double nothing = (double)strtol("x", NULL, 10) + strtod("x", NULL);
+  printf("%g %d\n", nothing, errno);
   for (int i = -1; i < 140; ++i) puts(strerror(i));
   for (int i = 0; i < 33; ++i) puts(strsignal(i));
   for (int i = -12; i < 0; ++i) puts(gai_strerror(i));

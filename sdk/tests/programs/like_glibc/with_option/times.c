@@ -21,7 +21,8 @@ static void Write(void) {
   AddOneOf(format, "||||_|-|0|^|#|^_");
   AddOneOf(format, "||||1|3|12");
   strncat(format, &"aAbBcCdDeFgGhHIjklmMnpPrRsStTuUVwWxXyYZ%Q"[Below(41)], 1);
-  if (Below(20) == 0 || strchr(format, 's')) strcpy(format, Below(2) ? "%z %_z %-z %s %15s" : "%Ey %Od %EY %");
+  if (Below(20) == 0 || strchr(format, 's'))
+    strcpy(format, Below(2) ? "%z %_z %-z %s %15s" : "%Ey %Od %EY %");
   const struct tm time = AnyTime();
   char text[100];
   const size_t size = strftime(text, sizeof text, format, &time);
@@ -31,9 +32,10 @@ static void Write(void) {
 
 static void Read(void) {
   char format[64] = "";
-  AddOneOf(format,
-           "%F %T|%a, %d %b %Y %T %Z|%D %r|%c|%Y %j|%Y %U %a|%Y %W %u|%s|%C%y%m%d|%p %I|%l %k|%b %e|"
-           "%H%M %z|%V %g|%Od|%-m/%-d|%Y|%I|%H %p|%A|%j|%x %X|%R%n%t%%|%y %C|%B %Y %w");
+  AddOneOf(
+      format,
+      "%F %T|%a, %d %b %Y %T %Z|%D %r|%c|%Y %j|%Y %U %a|%Y %W %u|%s|%C%y%m%d|%p %I|%l %k|%b %e|"
+      "%H%M %z|%V %g|%Od|%-m/%-d|%Y|%I|%H %p|%A|%j|%x %X|%R%n%t%%|%y %C|%B %Y %w");
   const struct tm source = AnyTime();
   char text[100];
   const size_t size = strftime(text, sizeof text, format, &source);

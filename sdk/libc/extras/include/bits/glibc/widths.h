@@ -2,7 +2,10 @@
 #ifndef BOOL_WIDTH
 #define BOOL_WIDTH 1
 #endif
-#ifndef CHAR_WIDTH
+/* Programs with fonts have a default for this name. */
+#if !defined(CHAR_WIDTH) &&                                                         \
+    (defined(BACKTAB_GLIBC_BEHAVIOR) || defined(__STDC_WANT_IEC_60559_BFP_EXT__) || \
+     (defined(__STDC_VERSION__) && __STDC_VERSION__ > 201710L))
 #define CHAR_WIDTH 8
 #endif
 #ifndef SCHAR_WIDTH
