@@ -17,9 +17,12 @@ struct Span {
 };
 
 struct Matcher {
-  const char *text;
+  struct Span pattern, text;
   int flags;
   bool multibyte, out_of_memory;
+  // For each offset of a group and each offset in the text, the end of the last text that failed.
+  const char **failures;
+  size_t group_attempts;
 };
 
 // Removes the first character of a span that is not empty.
@@ -118,6 +121,9 @@ static enum Verdict TakeElement(const struct Matcher *matcher, struct Span *set,
     found = letter == low;
   } else {
     const bool is_symbol = StartsWith(*set, '[', '.');
+    // By default, the backslash of "\!", "\^" and "\-" is also a member.
+    const bool is_backslash = letter == '\\' && !__glibc_behavior && *set->at == '\\' &&
+                              set->end - set->at > 1 && strchr("!^-", set->at[1]);
     low = TakeEndpoint(matcher, set, escapes);
     if (low == kNoLetter) return kMalformed;
     if (set->end - set->at >= 2 && set->at[0] == '-' && set->at[1] != ']') {
@@ -128,6 +134,7 @@ static enum Verdict TakeElement(const struct Matcher *matcher, struct Span *set,
     } else {
       found = is_symbol ? letter == low : AreEqual(matcher, low, letter);
     }
+    found |= is_backslash;
   }
   return found ? kMember : kNotMember;
 }
@@ -201,9 +208,23 @@ static bool MatchesAlternative(struct Matcher *matcher, struct Span group, struc
   return false;
 }
 
+// The entry of `failures`, or null. An easy match does not pay for the table.
+static const char **FailureAt(struct Matcher *matcher, const char *group, const char *text) {
+  enum { kTableAfter = 256, kMaxEntries = 1 << 22 };
+  const size_t rows = matcher->pattern.end - matcher->pattern.at;
+  const size_t columns = matcher->text.end - matcher->text.at + 1;
+  if (++matcher->group_attempts == kTableAfter && columns <= kMaxEntries / rows) {
+    matcher->failures = (const char **)calloc(rows * columns, sizeof *matcher->failures);
+  }
+  if (!matcher->failures) return NULL;
+  return &matcher->failures[(group - matcher->pattern.at) * columns + (text - matcher->text.at)];
+}
+
 // Matches `group` and then `rest`. Each position at which the group can end is tried only once.
 static bool MatchesGroup(struct Matcher *matcher, struct Span group, struct Span rest,
                          struct Span text, bool is_whole) {
+  const char **failure = FailureAt(matcher, group.at, text.at);
+  if (failure && *failure == text.end) return false;
   const char kind = *group.at;
   const size_t length = text.end - text.at;
   bool *can_end = calloc(length + 1, sizeof *can_end);
@@ -226,6 +247,7 @@ static bool MatchesGroup(struct Matcher *matcher, struct Span group, struct Span
     found = can_end[start] && Matches(matcher, rest, after, is_whole);
   }
   free(can_end);
+  if (failure && !found) *failure = text.end;
   return found;
 }
 
@@ -233,7 +255,7 @@ static bool MatchesGroup(struct Matcher *matcher, struct Span group, struct Span
 
 static inline bool IsLeadingPeriod(const struct Matcher *matcher, struct Span text) {
   return (matcher->flags & FNM_PERIOD) && text.at < text.end && *text.at == '.' &&
-         (text.at == matcher->text || ((matcher->flags & FNM_PATHNAME) && text.at[-1] == '/'));
+         (text.at == matcher->text.at || ((matcher->flags & FNM_PATHNAME) && text.at[-1] == '/'));
 }
 
 static inline bool IsSeparator(const struct Matcher *matcher, struct Span text) {
@@ -268,7 +290,8 @@ static void SkipTo(const struct Matcher *matcher, struct Span *text, char next) 
 }
 
 // After a mismatch, only the last star takes another character: whatever an earlier star could
-// take, the last one can too. The time is therefore polynomial. `is_whole` is false in a group.
+// take, the last one can too. Without groups, the time is therefore polynomial. `is_whole` is false
+// in a group.
 static bool Matches(struct Matcher *matcher, struct Span pattern, struct Span text, bool is_whole) {
   const char *after_star = NULL;
   struct Span untaken = text;
@@ -303,15 +326,24 @@ static bool HasRawByte(const struct Matcher *matcher, struct Span span) {
   return false;
 }
 
+static bool MatchesWhole(struct Matcher *matcher) {
+  const bool found = Matches(matcher, matcher->pattern, matcher->text, true);
+  free((void *)matcher->failures);
+  matcher->failures = NULL;
+  matcher->group_attempts = 0;
+  return found;
+}
+
 int __match_pattern(const char *pattern, const char *text, size_t length, int flags) {
-  struct Matcher matcher = {.text = text, .flags = flags, .multibyte = MB_CUR_MAX > 1};
   const struct Span wanted = {pattern, pattern + strlen(pattern)}, given = {text, text + length};
-  bool found = Matches(&matcher, wanted, given, true);
+  struct Matcher matcher = {
+      .pattern = wanted, .text = given, .flags = flags, .multibyte = MB_CUR_MAX > 1};
+  bool found = MatchesWhole(&matcher);
   // glibc compares bytes if either string is not valid UTF-8. By default, either match counts.
   if (matcher.multibyte && (!found || __glibc_behavior) &&
       (HasRawByte(&matcher, wanted) || HasRawByte(&matcher, given))) {
     matcher.multibyte = false;
-    found = Matches(&matcher, wanted, given, true);
+    found = MatchesWhole(&matcher);
   }
   if (matcher.out_of_memory) return -1;
   return found ? 0 : FNM_NOMATCH;

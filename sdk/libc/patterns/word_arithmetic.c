@@ -11,6 +11,7 @@ enum { kMaxDepth = 500 };
 
 struct Parser {
   const char *at;
+  struct Variables *variables;
   int error, depth;
   bool skips;  // In an operand that "&&", "||" or "?" does not evaluate.
 };
@@ -101,7 +102,7 @@ static bool TakeNumber(const char **at, long long *number) {
 }
 
 static long long ValueOf(struct Parser *parser, const char *name) {
-  const char *text = parser->skips ? NULL : getenv(name);
+  const char *text = parser->skips ? NULL : __get_variable(parser->variables, name);
   long long value = 0;
   if (!text || !*SkipSpace(text)) return 0;
   return TakeNumber(&text, &value) && !*SkipSpace(text) ? value : Fail(parser, WRDE_SYNTAX);
@@ -111,7 +112,8 @@ static void Assign(struct Parser *parser, const char *name, long long value) {
   if (parser->skips || parser->error) return;
   struct Text text = {0};
   __text_add_number(&text, value);
-  if (text.failed || setenv(name, text.bytes, 1) != 0) Fail(parser, WRDE_NOSPACE);
+  if (text.failed || !__set_variable(parser->variables, name, text.bytes))
+    Fail(parser, WRDE_NOSPACE);
   free(text.bytes);
 }
 
@@ -180,8 +182,8 @@ static long long TakeExpression(struct Parser *parser, int precedence, bool skip
   return value;
 }
 
-int __evaluate_arithmetic(const char *expression, struct Text *value) {
-  struct Parser parser = {.at = SkipSpace(expression)};
+int __evaluate_arithmetic(const char *expression, struct Variables *variables, struct Text *value) {
+  struct Parser parser = {.at = SkipSpace(expression), .variables = variables};
   __text_add_number(value, *parser.at ? TakeExpression(&parser, 0, false) : 0);
   if (*parser.at) Fail(&parser, WRDE_SYNTAX);
   return parser.error;

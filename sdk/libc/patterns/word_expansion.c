@@ -21,6 +21,7 @@ enum { kMaxDepth = 100 };
 struct Expander {
   const char *at;
   struct Text *marked;
+  struct Variables variables;
   int flags, error, depth;
   bool skips;  // Only parse: there is no output, and there are no effects.
 };
@@ -63,9 +64,10 @@ static void Capture(struct Expander *expander, char closer, bool quoted, bool as
 static void PutOutput(struct Expander *expander, struct Text *command, bool quoted) {
   struct Text output = {0};
   if (!expander->skips && !command->failed) {
-    const int error = expander->flags & WRDE_NOCMD
-                          ? WRDE_CMDSUB
-                          : __run_command(StringOf(command), expander->flags, &output);
+    const int error =
+        expander->flags & WRDE_NOCMD
+            ? WRDE_CMDSUB
+            : __run_command(StringOf(command), &expander->variables, expander->flags, &output);
     if (error) Fail(expander, error);
   }
   PutResult(expander, output.bytes, output.length, quoted);
@@ -93,7 +95,9 @@ static void TakeBackquoted(struct Expander *expander, bool quoted) {
 static void TakeArithmetic(struct Expander *expander, char closer, bool quoted) {
   struct Text expression = {0}, value = {0};
   Capture(expander, closer, true, false, &expression);
-  const int error = expander->skips ? 0 : __evaluate_arithmetic(StringOf(&expression), &value);
+  const int error =
+      expander->skips ? 0
+                      : __evaluate_arithmetic(StringOf(&expression), &expander->variables, &value);
   if (error) Fail(expander, error);
   PutResult(expander, value.bytes, value.length, quoted);
   Release(expander, &expression);
@@ -144,7 +148,7 @@ static bool IsAllArguments(const struct Parameter *parameter) {
 static size_t MeasureParameter(const char *at, bool in_braces) {
   const size_t digits = strspn(at, "0123456789");
   if (digits > 0) return in_braces ? digits : 1;
-  return *at && strchr("@*#$", *at) ? 1 : __measure_name(at);
+  return *at && strchr(__glibc_behavior ? "@*#$" : "@*#$?", *at) ? 1 : __measure_name(at);
 }
 
 static struct Parameter TakeParameter(struct Expander *expander, size_t length) {
@@ -161,10 +165,12 @@ static struct Parameter TakeParameter(struct Expander *expander, size_t length) 
     }
   } else if (*name == '#' || *name == '$') {
     __text_add_number(&parameter.value, *name == '#' ? (long long)CountArguments() : getpid());
+  } else if (*name == '?') {
+    __text_add_number(&parameter.value, 0);
   } else {
     const char *value = NULL;
     if (__measure_name(name) > 0) {
-      value = getenv(name);
+      value = __get_variable(&expander->variables, name);
     } else {
       const unsigned long index = strtoul(name, NULL, 10);
       if (index <= CountArguments()) value = Argument(index);
@@ -225,7 +231,8 @@ static void TakeRemoval(struct Expander *expander, const struct Parameter *param
 static void TakeAssignment(struct Expander *expander, const char *name, bool quoted) {
   struct Text value = {0};
   Capture(expander, '}', quoted, false, &value);
-  if (!expander->skips && __measure_name(name) > 0 && setenv(name, StringOf(&value), 1) != 0) {
+  if (!expander->skips && __measure_name(name) > 0 &&
+      !__set_variable(&expander->variables, name, StringOf(&value))) {
     Fail(expander, WRDE_NOSPACE);
   }
   PutResult(expander, value.bytes, value.length, quoted);
@@ -313,19 +320,16 @@ static void TakeDollar(struct Expander *expander, bool quoted) {
     ReleaseParameter(expander, &parameter);
     return;
   }
-  switch (*expander->at++) {
-    case '{':
-      TakeBraced(expander, quoted);
-      break;
-    case '(':
-      TakeParenthesized(expander, quoted);
-      break;
-    case '[':
-      TakeArithmetic(expander, ']', quoted);
-      break;
-    default:
-      --expander->at;
-      Put(expander, kQuoted, '$');
+  const char opener = *expander->at++;
+  if (opener == '{') {
+    TakeBraced(expander, quoted);
+  } else if (opener == '(') {
+    TakeParenthesized(expander, quoted);
+  } else if (opener == '[' && __glibc_behavior) {
+    TakeArithmetic(expander, ']', quoted);
+  } else {
+    --expander->at;
+    Put(expander, kQuoted, '$');
   }
 }
 
@@ -334,7 +338,7 @@ static void TakeTilde(struct Expander *expander) {
   const size_t length = strcspn(expander->at, "/: \t\n}\\'\"$`|&;<>(){");
   struct Text user = {0}, home = {0};
   __text_add(&user, expander->at, length);
-  if (!expander->skips && strchr("/: \t}", expander->at[length]) &&
+  if (!expander->skips && strchr("/: \t\n}", expander->at[length]) &&
       __add_home(&home, StringOf(&user))) {
     expander->at += length;
     Put(expander, kQuoted, '\0');
@@ -381,6 +385,8 @@ static void TakeUntil(struct Expander *expander, char closer, bool quoted) {
   if (++expander->depth > kMaxDepth) Fail(expander, WRDE_NOSPACE);
   const char *start = expander->at, *word = start;
   size_t open_parentheses = 0;
+  // musl leaves the input to a shell, which accepts braces and newlines at the end.
+  const bool is_lenient = !__glibc_behavior && !(expander->flags & WRDE_NOCMD);
   while (*expander->at && (*expander->at != closer || open_parentheses > 0)) {
     const char *at = expander->at++;
     if (*at == '\\') {
@@ -404,7 +410,11 @@ static void TakeUntil(struct Expander *expander, char closer, bool quoted) {
     } else if (*at == ' ' || *at == '\t') {
       Put(expander, kBreak, ' ');
       word = at + 1;
-    } else if (strchr("\n|&;<>(){}", *at)) {
+    } else if (*at == '#' && at == word && !__glibc_behavior) {
+      expander->at += strcspn(expander->at, "\n");
+    } else if (*at == '\n' && is_lenient && !at[strspn(at, " \t\n")]) {
+      expander->at = "";
+    } else if (strchr("\n|&;<>()", *at) || (strchr("{}", *at) && !is_lenient)) {
       Fail(expander, WRDE_BADCHAR);
     } else {
       Put(expander, kLiteral, *at);
@@ -427,6 +437,8 @@ int __expand_words(const char *input, int flags, struct Text *marked) {
     TakeUntil(&parser, '\0', false);
     if (parser.error) return parser.error;
   }
+  if (!__load_variables(&expander.variables)) Fail(&expander, WRDE_NOSPACE);
   TakeUntil(&expander, '\0', false);
+  __free_variables(&expander.variables);
   return marked->failed ? WRDE_NOSPACE : expander.error;
 }

@@ -27,7 +27,7 @@ void __unmark(const struct Text *marked, size_t start, bool as_pattern, struct T
 }
 
 const char *__field_separators(void) {
-  const char *separators = getenv("IFS");
+  const char *separators = __glibc_behavior ? getenv("IFS") : NULL;
   return separators ? separators : " \t\n";
 }
 

@@ -19,7 +19,7 @@ struct Marked {
 // Adds the bytes of `marked` from offset `start` to `text`. A pattern has the quoted ones escaped.
 hidden void __unmark(const struct Text *marked, size_t start, bool as_pattern, struct Text *text);
 hidden void __add_fields(const struct Text *marked, struct List *words);
-// The value of IFS, or its default.
+// The default of IFS. Only -fglibc-behavior takes its value from the environment.
 hidden const char *__field_separators(void);
 
 #endif  // BACKTAB_LIBC_PATTERNS_WORD_FIELDS_H_

@@ -74,7 +74,9 @@ static int ParseEscape(struct Compiler *compiler) {
   if (code >= 128) return EmitLiteral(compiler, code);
   if (code >= '1' && code <= '9') return EmitReference(compiler, code - '0');
   const char *found = strchr(kAnchors, code);
-  if (found) return Emit(compiler, kAnchor, kSubjectStart + (int)(found - kAnchors), 0);
+  // musl has only the anchors of words.
+  if (found && (__glibc_behavior || (code != '`' && code != '\'')))
+    return Emit(compiler, kAnchor, kSubjectStart + (int)(found - kAnchors), 0);
   if (strchr(__glibc_behavior ? "wWsS" : "wWsSdD", code))
     return EmitClassEscape(compiler, (char)code);
   if (__glibc_behavior) return EmitLiteral(compiler, code);

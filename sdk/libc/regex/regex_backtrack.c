@@ -10,6 +10,8 @@ struct Path {
   regoff_t pc, position;
   // The depth of the iteration that must not end before it has consumed a character, or -1.
   regoff_t guard;
+  // On the stack, the number of positions before `position` at which the same path also waits.
+  regoff_t earlier;
   // From group 1 on.
   regmatch_t groups[];
 };
@@ -30,7 +32,21 @@ struct Matcher {
   size_t key_size, cache_slots, branch_count;
 };
 
+static struct Path *Top(const struct Matcher *matcher) {
+  return (struct Path *)(matcher->stack + matcher->stack_size - matcher->path_size);
+}
+
 static bool Push(struct Matcher *matcher, const struct Path *path, regoff_t pc) {
+  if (matcher->stack_size > 0) {
+    // One entry stands for all the branches that `.*` leaves in a run of single bytes.
+    struct Path *top = Top(matcher);
+    if (top->pc == pc && top->position + 1 == path->position && top->guard == path->guard &&
+        memcmp(top->groups, path->groups, matcher->path_size - sizeof *path) == 0) {
+      ++top->position;
+      ++top->earlier;
+      return true;
+    }
+  }
   if (matcher->stack_size == matcher->stack_capacity) {
     const size_t capacity = 2 * matcher->stack_capacity + 16 * matcher->path_size;
     char *stack =
@@ -43,6 +59,14 @@ static bool Push(struct Matcher *matcher, const struct Path *path, regoff_t pc) 
   copy->pc = pc;
   matcher->stack_size += matcher->path_size;
   return true;
+}
+
+static void Pop(struct Matcher *matcher, struct Path *path) {
+  struct Path *top = Top(matcher);
+  memcpy(path, top, matcher->path_size);
+  path->earlier = 0;
+  --top->position;
+  if (top->earlier-- == 0) matcher->stack_size -= matcher->path_size;
 }
 
 // The cache grows with the work done, so that an easy search does not pay for it.
@@ -68,7 +92,8 @@ static bool WasTried(struct Matcher *matcher, const struct Path *path) {
 }
 
 static bool ConsumeReference(const struct Matcher *matcher, struct Path *path, regmatch_t group) {
-  if (group.rm_eo < 0) return false;
+  // For musl, which has references only in basic expressions, an unset group is empty.
+  if (group.rm_eo < 0) return !__glibc_behavior && !(matcher->program->flags & REG_EXTENDED);
   for (regoff_t source = group.rm_so; source < group.rm_eo;) {
     const struct Character wanted = CharacterAt(matcher->subject, source);
     const struct Character found = CharacterAt(matcher->subject, path->position);
@@ -88,6 +113,23 @@ static void Open(const struct Matcher *matcher, struct Path *path, const struct 
   for (int i = open->value; i <= last && i <= matcher->group_count; ++i) {
     path->groups[i - 1] = (regmatch_t){i == open->value ? path->position : -1, -1};
   }
+}
+
+// A back-reference may need a group such as `\(a*\)*` to end with an empty iteration. If the loop
+// at `pc` can skip all of its group, this adds that as the last choice.
+static bool PushEmptyIteration(struct Matcher *matcher, struct Path *path, regoff_t pc) {
+  const struct Instruction *loop = &matcher->program->code[pc], *open = loop + loop->value;
+  if (open->operation != kOpen || open->value > matcher->program->max_reference) return true;
+  for (const struct Instruction *at = open; at < loop;
+       at += at->operation == kSplit ? at->value : 1) {
+    if (at->operation < kOpen) return true;
+  }
+  regmatch_t *group = &path->groups[open->value - 1];
+  const regmatch_t last = *group;
+  *group = (regmatch_t){path->position, path->position};
+  const bool is_pushed = Push(matcher, path, pc + 1);
+  *group = last;
+  return is_pushed;
 }
 
 // Follows the preferred branches until the path matches or fails.
@@ -128,6 +170,7 @@ static int Follow(struct Matcher *matcher, struct Path *path) {
       case kSplit:
       case kLoop:
         if (WasTried(matcher, path)) return REG_NOMATCH;
+        if (value < 0 && !PushEmptyIteration(matcher, path, pc)) return REG_ESPACE;
         if (!Push(matcher, path, value < 0 ? pc + 1 : pc + value)) return REG_ESPACE;
         if (value < 0) path->pc = pc + value;
         if (instruction->must_advance) path->guard = instruction->depth;
@@ -164,13 +207,12 @@ static int MatchAt(struct Matcher *matcher, struct Path *path, regoff_t start, i
       if ((__glibc_behavior || count == 1) && IsEnd(matcher->subject, path->position)) return 0;
     }
     if (matcher->stack_size == 0) return result;
-    matcher->stack_size -= matcher->path_size;
-    memcpy(path, matcher->stack + matcher->stack_size, matcher->path_size);
+    Pop(matcher, path);
   }
 }
 
-int __regex_backtrack(const struct Program *program, const struct Subject *subject, int count,
-                      regmatch_t *groups) {
+int __regex_backtrack(const struct Program *program, const struct Subject *subject, regoff_t start,
+                      int count, regmatch_t *groups) {
   struct Matcher matcher = {.program = program, .subject = subject};
   matcher.group_count = count > program->max_reference ? count - 1 : program->max_reference;
   matcher.path_size = sizeof(struct Path) + matcher.group_count * sizeof *groups;
@@ -181,7 +223,7 @@ int __regex_backtrack(const struct Program *program, const struct Subject *subje
   struct Path *path = malloc(matcher.path_size);
   if (!path) return REG_ESPACE;
   int status;
-  for (regoff_t start = subject->start;; start += CharacterAt(subject, start).size) {
+  for (;; start += CharacterAt(subject, start).size) {
     if (!program->anchored) start = NextStart(program, subject, start);
     status = MatchAt(&matcher, path, start, count, groups);
     if (status != REG_NOMATCH || program->anchored || IsEnd(subject, start)) break;

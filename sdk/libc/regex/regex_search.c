@@ -73,6 +73,9 @@ int __regex_search(const struct Program *program, const struct Subject *subject,
           } else if (operation == kSplit || operation == kLoop) {
             branches[pending++] = pc - 1 + instruction->value;
             continue;
+          } else if (operation == kReference) {
+            survivors[survivor_count++] = (struct Thread){pc - 1, threads[i].start};
+            continue;
           } else if (operation == kMatch) {
             best = (regmatch_t){threads[i].start, position};
           } else if (operation != kAnchor ||
@@ -86,6 +89,10 @@ int __regex_search(const struct Program *program, const struct Subject *subject,
       }
     }
     if (character.size == 0 || (best.rm_so >= 0 && !match)) break;
+    // With a back-reference only the start counts, and the longest match would reach the end.
+    if (program->max_reference > 0 && best.rm_so >= 0 && survivor_count > 0 &&
+        survivors[0].start >= best.rm_so)
+      break;
     if (old_count > 0 && survivor_count == old_count && AreEqual(threads, survivors, old_count) &&
         CanStartRun(program, subject, position, character.code)) {
       position = LastOfRun(program, subject, position, tested, tested_count, may_start);

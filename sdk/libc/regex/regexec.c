@@ -15,7 +15,10 @@ int regexec(const regex_t *restrict pattern, const char *restrict string, size_t
 
   int status;
   if (program->max_reference > 0) {
-    status = __regex_backtrack(program, &subject, used, matches);
+    // The search takes linear time, and rules out most text.
+    regmatch_t candidate;
+    status = __regex_search(program, &subject, &candidate);
+    if (status == 0) status = __regex_backtrack(program, &subject, candidate.rm_so, used, matches);
   } else {
     status = __regex_search(program, &subject, used > 0 ? matches : NULL);
     if (status == 0 && used > 1) status = __regex_submatch(program, &subject, used, matches);

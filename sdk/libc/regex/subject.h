@@ -46,13 +46,14 @@ static inline regoff_t NextStart(const struct Program *program, const struct Sub
   return position;
 }
 
-// Finds the leftmost longest match of a program without back-references. If `match` is null, it
-// stops at any match.
+// Finds the leftmost longest match of a program. If `match` is null, it stops at any match. It
+// takes a back-reference for any string, and then finds only a position before which no match
+// starts.
 int __regex_search(const struct Program *, const struct Subject *, regmatch_t *match);
 // Given the result of the search in `groups[0]`, finds the other `count` - 1 groups.
 int __regex_submatch(const struct Program *, const struct Subject *, int count, regmatch_t *groups);
-// Does both for a program with back-references.
-int __regex_backtrack(const struct Program *, const struct Subject *, int count,
+// Does both for a program with back-references, trying the positions from `start` on.
+int __regex_backtrack(const struct Program *, const struct Subject *, regoff_t start, int count,
                       regmatch_t *groups);
 
 #endif  // BACKTAB_LIBC_REGEX_SUBJECT_H_

@@ -15,10 +15,10 @@ static void Show(const char *pattern, int flags) {
 }
 
 int main(void) {
-  static const char *const plain[] = {"*",       "?",       "a*",          "*/*",   "\\.a",
-                                      "[\\]]",   "[a\\-z]", "[\\\\-a]",    "[!]a]", "[[.a.]-c]",
-                                      "[[.-.]]", "[[=a=]]", "[[:alpha:]]", "[/b",   "a/[[:d-d]",
-                                      "a[/]b",   "[a-c]",   "*\xff",       "a"};
+  static const char *const plain[] = {"*",       "?",           "a*",    "*/*",       "\\.a",
+                                      "[\\]]",   "[\\\\-a]",    "[!]a]", "[[.a.]-c]", "[[.-.]]",
+                                      "[[=a=]]", "[[:alpha:]]", "[/b",   "a/[[:d-d]", "a[/]b",
+                                      "[a-c]",   "*\xff",       "a"};
   static const char *const groups[] = {"+(ab)",    "*(a|b)",   "?(a)",     "@(a|B)", "!(*.c)",
                                        "a@(/|.)?", "+(a*(b))", "*([]a[])", "@(a",    "!(a)b"};
   static const int flags[] = {0, FNM_PATHNAME | FNM_PERIOD, FNM_LEADING_DIR, FNM_CASEFOLD,
@@ -36,4 +36,9 @@ int main(void) {
   static char text[2000];
   memset(text, 'a', sizeof text - 1);
   printf("%d\n", fnmatch("*a*a*a*a*a*a*a*a*a*a*a*a*b", text, 0));
+
+  // This has enough failures of groups for them to be remembered.
+  char optional[4 * 12 + 2] = "";
+  for (int i = 0; i < 12; ++i) strcat(optional, "?(a)");
+  printf("%d\n", fnmatch(strcat(optional, "b"), "aaaaaaaab", FNM_EXTMATCH));
 }

@@ -12,12 +12,14 @@ static void BackReferences(void) {
   Report(kExtended | REG_ICASE, "(ab)\\1", "abAB");
   Report(kBasic, "a\\(\\(b\\)*\\2\\)*d", "abbbd");
   Report(kBasic, "\\(ab*\\)[ab]*\\1", "ababaaa");
+  // For the group, glibc reports 0..0, which is not the last iteration.
+  ReportFirst(1, kBasic, "\\(a*\\)*b\\1", "ab");
+  Report(kBasic, "\\([ab]\\).*\\1", "-ab-b-a--b");
   Report(kBasic, "\\(a*\\)*b\\1", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa");
 }
 
 static void Anchors(void) {
-  const char *const patterns[] = {"\\`a", "a\\'", "\\`b", "^b$", "\\b",
-                                  "\\B",  "\\<b", "a\\>", "$|x", "\\W\\b"};
+  const char *const patterns[] = {"^b$", "\\b", "\\B", "\\<b", "a\\>", "$|x", "\\W\\b"};
   const char *const subjects[] = {"", " ", "a\nb\na", "ab a", " b"};
   for (size_t i = 0; i < sizeof patterns / sizeof *patterns; ++i) {
     for (size_t j = 0; j < sizeof subjects / sizeof *subjects; ++j) {

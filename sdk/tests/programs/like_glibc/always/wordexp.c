@@ -41,12 +41,12 @@ int main(void) {
                                        "a${TWO}b",
                                        "'' $EMPTY $UNSET",
                                        "\"a\\b\\$\"",
-                                       "#a $ $#",
+                                       "a#b $ $#",
                                        "${UNSET:-a b} ${EMPTY-a} ${NAME:+c}",
                                        "${NEW=1} $NEW",
                                        "${#FILE}",
                                        "${FILE#*.} ${FILE##*.} ${FILE%.*} ${FILE%%.*}",
-                                       "$((2 * (3 + ${#NAME}) - 0x10 / 4)) $[010] $((-1))",
+                                       "$((2 * (3 + ${#NAME}) - 0x10 / 4)) $((010)) $((-1))",
                                        "$((1 / 0))",
                                        "$((1 +))",
                                        "a|b",
@@ -72,8 +72,4 @@ int main(void) {
   printf("%d", wordexp("d", &words, WRDE_REUSE));
   Print(&words, 0);
   wordfree(&words);
-
-  setenv("IFS", ": ", 1);
-  setenv("LIST", ":a : b:c", 1);
-  Show("$LIST x:y", 0);
 }

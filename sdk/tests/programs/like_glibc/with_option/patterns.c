@@ -31,6 +31,7 @@ static void Expand(const char *input, int flags) {
 int main(void) {
   printf("%d %d %d\n", fnmatch("a\\", "a\\", 0), fnmatch("[\\]", "[]", 0),
          fnmatch("[\\/]", "\\", 0));
+  printf("%d %d\n", fnmatch("[a\\-z]", "\\", 0), fnmatch("[\\^]", "\\", 0));
   printf("%d %d\n", fnmatch("[![:none:]]", "a", 0), fnmatch("[[.ab.]a]", "a", 0));
   printf("%d %d\n", fnmatch("[[:upper:]]", "a", FNM_CASEFOLD), fnmatch("[Z-a]", "_", FNM_CASEFOLD));
 
@@ -51,4 +52,13 @@ int main(void) {
   Expand("a=~/b:~/c d=~", 0);
   Expand("${UNSET-a}", WRDE_UNDEF);
   Expand("a ${UNSET?message}", 0);
+  Expand("a #b $? $[010]", 0);
+  Expand("a\n", 0);
+  Expand("{a}", 0);
+  unsetenv("PWD");
+  Expand("$PWD/a ${NEW:=1}", 0);
+  printf("%d\n", getenv("NEW") != NULL);
+  setenv("IFS", ": ", 1);
+  setenv("LIST", ":a : b:c", 1);
+  Expand("$LIST x:y", 0);
 }

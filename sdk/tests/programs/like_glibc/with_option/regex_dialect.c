@@ -8,6 +8,10 @@ int main(void) {
     Report(kExtended, extended[i], "1\t\nAdDtnx41");
   const char *const basic[] = {"a**", "a*\\{2\\}", "a\\b*", "^\\+", "\\(a\\1\\)"};
   for (size_t i = 0; i < sizeof basic / sizeof *basic; ++i) Report(kBasic, basic[i], "+aa*");
+  const char *const anchored[] = {"\\`a", "a\\'", "\\`b"};
+  for (size_t i = 0; i < sizeof anchored / sizeof *anchored; ++i)
+    Report(kExtended | REG_NEWLINE, anchored[i], "a\nb\na");
+  Report(kBasic, "\\(x\\)\\?b\\1", "b");
   Report(kExtended | REG_NEWLINE, "\\W", "a\n");
   Report(kExtended | REG_ICASE, "[A-z]", "_");
   Report(kExtended | REG_ICASE, "[Z-a]", "_");
