@@ -155,7 +155,8 @@ void SharedObjectLink::PrepareSharedObject(std::vector<std::string>& arguments) 
         argument.starts_with("-l") ? FindLibrary(argument.substr(2), prefer_shared) : argument;
     if (NeededBy(path)) {
       needed_.push_back(CanonicalPath(path));
-    } else if (!IsInLibraries(path, libraries_)) {  // A program has one C library.
+    } else if (!IsInLibraries(path, libraries_) || path.ends_with("/glibc_mark.o")) {
+      // A program has one C library, so that is left out.
       kept.push_back(argument);
       // The program links what that needs, since other shared objects may need it too.
       if (!ReadArchiveNeeds(path).empty()) needed_.push_back(CanonicalPath(path));
