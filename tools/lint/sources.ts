@@ -91,6 +91,16 @@ function compilerFlags(file: string): string[] {
     const context = file.includes('/__additions/') ? ['-include', 'bits/stdc++.h'] : [];
     return [...targetFlags(), '-xc++', '-std=c++20', ...library, ...context];
   }
+  if (file.startsWith('sdk/libc/extras/include/bits/glibc/')) {
+    // These continue musl's headers.
+    const headers = ['netdb.h', 'pthread.h', 'spawn.h', 'stdint.h', 'wchar.h'];
+    return [
+      ...targetFlags(),
+      '-xc',
+      '-D_GNU_SOURCE',
+      ...headers.flatMap((name) => ['-include', name]),
+    ];
+  }
   // A part of <unistd.h>, which defines the macro.
   if (file.endsWith('/bits/syscall_overload.h'))
     return [...targetFlags(), '-xc++', '-D__IS_CLONE_SYSCALL=!'];

@@ -39,9 +39,9 @@ Pair __pair_exp(Pair x, int *exponent) {
   // leaves one division.
   long double series = 1;
   unsigned __int128 factorial = 1;
-  for (int n = 26; n > 3; --n) series = series * r.high + (factorial *= n);
+  for (int n = 26; n > 3; --n) series = series * r.high + (long double)(factorial *= n);
   const Pair half_square = __pair_multiply(r, (Pair){r.high / 2, r.low / 2});
-  const long double rest = half_square.high * r.high * series / (factorial * 3);
+  const long double rest = half_square.high * r.high * series / (long double)(factorial * 3);
   return __pair_add(r, __pair_add(half_square, (Pair){rest, 0}));
 }
 

@@ -39,7 +39,7 @@ static char HexDigit(unsigned value, int letter) {
 
 static char *AppendSign(char *end, int flags, bool is_negative) {
   if (is_negative || (flags & (kPlus | kSpace)))
-    *end++ = is_negative ? '-' : flags & kPlus ? '+' : ' ';
+    *end++ = (char)(is_negative ? '-' : flags & kPlus ? '+' : ' ');
   return end;
 }
 
@@ -99,7 +99,7 @@ static int PutSubnormal(FILE *file, const Field *field, long double value) {
   // The digits as a whole number. Adding and subtracting a power of two rounds it.
   const long double rounder = 1 / LDBL_EPSILON;
   const long double fraction = fabsl(value) / (is_long ? LDBL_MIN : DBL_MIN);
-  unsigned __int128 digits = scalbnl(fraction, 4 * count) + rounder - rounder;
+  unsigned __int128 digits = (unsigned __int128)(scalbnl(fraction, 4 * count) + rounder - rounder);
   for (; field->precision == kNoPrecision && digits % 16 == 0; digits >>= 4) --count;
 
   char text[LDBL_MANT_DIG / 4 + 2];

@@ -8,7 +8,7 @@
 
 // The bits are those that musl's formatter of floating-point numbers expects.
 enum {
-  kSpace = 1 << (' ' - ' '),
+  kSpace = 1,
   kLocalDigits = 1 << ('!' - ' '),
   kAlternate = 1 << ('#' - ' '),
   kGrouped = 1 << ('\'' - ' '),

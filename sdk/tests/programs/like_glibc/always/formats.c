@@ -50,5 +50,6 @@ int main(void) {
   ShowTime("2023 10 7", "%Y %U %u");
   ShowTime("PM 3 Mar  5 24", "%p %l %b %e %y");
   ShowTime("1/2/2003 930", "%-m/%-d/%Y %H%M");
+  // NOLINTNEXTLINE(bugprone-unsafe-functions)
   printf("%s", asctime(&(struct tm){.tm_year = 20000, .tm_wday = 9}));
 }

@@ -4,7 +4,7 @@
 static void PushBackMuch(void) {
   FILE *const file = tmpfile();
   fputs("end", file);
-  rewind(file);
+  fseek(file, 0, SEEK_SET);
   int sum = 0;
   for (int i = 0; i < 5000; ++i) sum += ungetc('a' + i % 26, file) == EOF;
   for (int character; (character = getc(file)) != EOF;) sum = (sum * 31 + character) % 1000003;
@@ -16,10 +16,10 @@ static void WriteAfterReading(void) {
   FILE *const file = tmpfile();
   char line[16] = "";
   fputs("abcdef", file);
-  rewind(file);
+  fseek(file, 0, SEEK_SET);
   getc(file);
   fputs("XY", file);  // NOLINT(clang-analyzer-unix.Stream)
-  rewind(file);       // NOLINT
+  fseek(file, 0, SEEK_SET);
   puts(fgets(line, sizeof line, file));
   fclose(file);
 }

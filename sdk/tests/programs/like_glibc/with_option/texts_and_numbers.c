@@ -33,6 +33,10 @@ static void UseStreams(void) {
 
 int main(void) {
   UseStreams();
+  char words[] = " one two";
+  char *rest = NULL;
+  for (char *word = words; (word = strtok_r(word, " ", &rest)); word = NULL)
+    printf("%s [%s]\n", word, rest);
   errno = 0;
   const double nothing = (double)strtol("x", NULL, 10) + strtod("x", NULL);
   printf("%g %d\n", nothing, errno);
