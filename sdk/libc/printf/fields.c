@@ -1,6 +1,7 @@
 #include "fields.h"
 
 #include "../behavior/behavior.h"
+#include "number_parts.h"
 
 // Only its fmt_fp is used.
 static __attribute__((unused)) __typeof(vfprintf) Unused;
@@ -19,7 +20,6 @@ int fmt_fp(FILE *, long double, int, int, int, int, int);
 #undef vfprintf
 
 void __put_padding(FILE *file, char filler, int count) {
-  if (count <= 0) return;
   char piece[256];
   const int size = count < (int)sizeof piece ? count : (int)sizeof piece;
   memset(piece, filler, size);
@@ -27,30 +27,10 @@ void __put_padding(FILE *file, char filler, int count) {
 }
 
 // Writes backwards from `end`, and nothing for 0.
-static char *Decimal(char *end, unsigned long long value) {
+__attribute__((noinline)) static char *Decimal(char *end, unsigned long long value) {
   for (; value > UINT_MAX; value /= 10) *--end = (char)('0' + value % 10);
   for (unsigned rest = value; rest > 0; rest /= 10) *--end = (char)('0' + rest % 10);
   return end;
-}
-
-static char HexDigit(unsigned value, int letter) {
-  return (char)(value < 10 ? '0' + value : ('A' + value - 10) | (letter & ' '));
-}
-
-static char *AppendSign(char *end, int flags, bool is_negative) {
-  if (is_negative || (flags & (kPlus | kSpace)))
-    *end++ = (char)(is_negative ? '-' : flags & kPlus ? '+' : ' ');
-  return end;
-}
-
-// Writes what precedes `size` further characters: spaces, the prefix, and zeros. Returns the number
-// of spaces that must follow them.
-static int Begin(FILE *file, int flags, int width, const char *prefix, int prefix_size, int size) {
-  const int spare = width - prefix_size - size;
-  if (!(flags & (kLeft | kZeros))) __put_padding(file, ' ', spare);
-  PutBytes(file, prefix, prefix_size);
-  if ((flags & (kLeft | kZeros)) == kZeros) __put_padding(file, '0', spare);
-  return flags & kLeft ? spare : 0;
 }
 
 int __put_integer(FILE *file, const Field *field, unsigned long long value) {
@@ -85,53 +65,16 @@ int __put_integer(FILE *file, const Field *field, unsigned long long value) {
   if (size > INT_MAX - prefix_size) return -1;
   const int flags = field->precision == kNoPrecision ? field->flags : field->flags & ~kZeros;
   const int spare = Begin(file, flags, field->width, prefix, prefix_size, size);
-  __put_padding(file, '0', size - (end - digits));
+  PutPadding(file, '0', size - (end - digits));
   PutBytes(file, digits, end - digits);
-  __put_padding(file, ' ', spare);
+  PutPadding(file, ' ', spare);
   return field->width > prefix_size + size ? field->width : prefix_size + size;
-}
-
-// glibc does not normalize these: 0x0.8p-1022 is musl's 0x1p-1023.
-static int PutSubnormal(FILE *file, const Field *field, long double value) {
-  const bool is_long = field->length == kLongLong;
-  const int stored = is_long ? LDBL_MANT_DIG / 4 : DBL_MANT_DIG / 4;
-  int count = field->precision >= 0 && field->precision < stored ? field->precision : stored;
-  // The digits as a whole number. Adding and subtracting a power of two rounds it.
-  const long double rounder = 1 / LDBL_EPSILON;
-  const long double fraction = fabsl(value) / (is_long ? LDBL_MIN : DBL_MIN);
-  unsigned __int128 digits = (unsigned __int128)(scalbnl(fraction, 4 * count) + rounder - rounder);
-  for (; field->precision == kNoPrecision && digits % 16 == 0; digits >>= 4) --count;
-
-  char text[LDBL_MANT_DIG / 4 + 2];
-  for (int i = count + 1; i > 1; --i, digits >>= 4) text[i] = HexDigit(digits % 16, field->letter);
-  text[0] = HexDigit(digits, field->letter);
-  text[1] = '.';
-  const int text_size = count > 0 || (field->flags & kAlternate) ? count + 2 : 1;
-  const int zeros = field->precision > count ? field->precision - count : 0;
-  const char *const exponent = is_long ? "-16382" : "-1022";
-  const char marker = (char)(field->letter + 'p' - 'a');
-  char prefix[3];
-  char *end = AppendSign(prefix, field->flags, value < 0);
-  *end++ = '0';
-  *end++ = (char)(field->letter + 'x' - 'a');
-
-  if (zeros > INT_MAX - 64) return -1;
-  const int size = text_size + zeros + 1 + (int)strlen(exponent);
-  const int spare = Begin(file, field->flags, field->width, prefix, end - prefix, size);
-  PutBytes(file, text, text_size);
-  __put_padding(file, '0', zeros);
-  PutBytes(file, &marker, 1);
-  PutBytes(file, exponent, strlen(exponent));
-  __put_padding(file, ' ', spare);
-  return field->width > end - prefix + size ? field->width : end - prefix + size;
 }
 
 int __put_float(FILE *file, const Field *field, long double value) {
   const bool is_long = field->length == kLongLong;
-  if (__glibc_behavior && (field->letter | ' ') == 'a' && value != 0 &&
-      fabsl(value) < (is_long ? LDBL_MIN : DBL_MIN)) {
-    return PutSubnormal(file, field, value);
-  }
+  const int size = (field->letter | ' ') == 'a' ? __put_subnormal(file, field, value) : 0;
+  if (size != 0) return size;
   const int flags = field->flags & kLeft ? field->flags & ~kZeros : field->flags;
   return fmt_fp(file, value, field->width, field->precision, flags, field->letter,
                 is_long ? BIGLPRE : BARE);

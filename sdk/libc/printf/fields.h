@@ -28,10 +28,22 @@ typedef struct {
 } Field;
 
 static inline void PutBytes(FILE *file, const char *bytes, size_t size) {
-  if (size > 0 && !ferror(file)) __fwritex((const unsigned char *)bytes, size, file);
+  // Most pieces are too short for a call to pay off.
+  if (size <= 8 && size <= (size_t)(file->wend - file->wpos) && file->lbf < 0) {
+    unsigned char *const place = file->wpos;
+#pragma nounroll
+    for (size_t i = 0; i < size; ++i) place[i] = bytes[i];
+    file->wpos = place + size;
+  } else if (size > 0 && !ferror(file)) {
+    __fwritex((const unsigned char *)bytes, size, file);
+  }
 }
 
 hidden void __put_padding(FILE *file, char filler, int count);
+
+static inline void PutPadding(FILE *file, char filler, int count) {
+  if (count > 0) __put_padding(file, filler, count);
+}
 
 // These return the number of characters, or -1 if an int cannot hold it.
 hidden int __put_integer(FILE *file, const Field *field, unsigned long long value);

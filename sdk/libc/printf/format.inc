@@ -51,7 +51,8 @@ static int FlagOf(int character) {
 }
 
 // `format` follows a percent sign. Returns the place of the conversion's letter.
-static const Char *Parse(const Char *format, Conversion *conversion) {
+__attribute__((always_inline)) static inline const Char *Parse(const Char *format,
+                                                               Conversion *conversion) {
   *conversion = (Conversion){{.precision = kNoPrecision}, TakePosition(&format), -1, -1};
   Field *const field = &conversion->field;
   for (int flag; (flag = FlagOf(*format)) != 0; ++format) field->flags |= flag;
@@ -107,7 +108,7 @@ static unsigned long long Narrowed(const Field *field, unsigned long long value)
 }
 
 static int Pad(Output output, const Field *field, int side, int size) {
-  if ((field->flags & kLeft) == side) __put_padding(output.file, ' ', field->width - size);
+  if ((field->flags & kLeft) == side) PutPadding(output.file, ' ', field->width - size);
   return field->width > size ? field->width : size;
 }
 
@@ -182,23 +183,30 @@ static int PutField(Output output, Field *field, const Argument *argument, int c
 }
 
 typedef struct {
+  const Char *whole_format;
+  va_list whole_list;
+  // What is left of the list.
   va_list list;
-  // All arguments, if the format names any by its position. Otherwise they come from `list`.
+  // All arguments, once the format has named one by its position.
   const Argument *all;
   int taken;
 } Arguments;
 
-static void Take(Arguments *arguments, int position, Type type, Argument *argument) {
+static inline void Take(Arguments *arguments, int position, Type type, Argument *argument) {
+  if (position == 0) position = ++arguments->taken;
   if (arguments->all) {
-    *argument = arguments->all[position > 0 ? position - 1 : arguments->taken++];
+    *argument = arguments->all[position - 1];
   } else {
     Pop(&arguments->list, type, argument);
   }
 }
 
-static int Follow(Output output, const Char *format, Arguments *arguments) {
+static int FollowWithPositions(Output output, const Char *format, Arguments *arguments, int count);
+
+// `count` characters have been written before.
+static int Follow(Output output, const Char *format, Arguments *arguments, int count) {
   const int error = errno;
-  for (int count = 0;; ++format) {
+  for (;; ++format) {
     const Char *const text = format;
     while (*format != '\0' && *format != '%') ++format;
     if (format - text > INT_MAX - count) return Refuse(EOVERFLOW);
@@ -207,7 +215,13 @@ static int Follow(Output output, const Char *format, Arguments *arguments) {
     if (*format == '\0') return count;
 
     Conversion conversion;
-    format = Parse(format + 1, &conversion);
+    const Char *const letter = Parse(format + 1, &conversion);
+    if (!arguments->all && (conversion.position > 0 || conversion.width_position > 0 ||
+                            conversion.precision_position > 0)) {
+      errno = error;
+      return FollowWithPositions(output, format, arguments, count);
+    }
+    format = letter;
     Field *const field = &conversion.field;
     Argument argument = {0};
     if (conversion.width_position >= 0) {
@@ -231,7 +245,7 @@ static int Follow(Output output, const Char *format, Arguments *arguments) {
 }
 
 // Returns the number of arguments, and stores their types unless `types` is null.
-static int CountArguments(const Char *format, Type *types) {
+__attribute__((minsize)) static int CountArguments(const Char *format, Type *types) {
   int count = 0;
   for (int next = 0; *format != '\0';) {
     if (*format++ != '%') continue;
@@ -251,27 +265,25 @@ static int CountArguments(const Char *format, Type *types) {
 }
 
 // An argument that the format leaves out counts as an int.
-__attribute__((noinline)) static int FollowWithPositions(Output output, const Char *format,
-                                                         Arguments *arguments) {
-  const int count = CountArguments(format, NULL);
-  if (count == 0) return Follow(output, format, arguments);
-  if (count > kMostArguments) return Refuse(EINVAL);
-  Type types[count];
-  Argument all[count];
-  memset(types, kNothing, count);
-  CountArguments(format, types);
-  for (int i = 0; i < count; ++i) Pop(&arguments->list, types[i], &all[i]);
-  return Follow(output, format, &(Arguments){.all = all});
+__attribute__((noinline, minsize)) static int FollowWithPositions(Output output, const Char *format,
+                                                                  Arguments *arguments, int count) {
+  const int size = CountArguments(arguments->whole_format, NULL);
+  if (size > kMostArguments) return Refuse(EINVAL);
+  Type types[size + 1];
+  Argument all[size + 1];
+  memset(types, kNothing, size);
+  CountArguments(arguments->whole_format, types);
+  for (int i = 0; i < size; ++i) Pop(&arguments->whole_list, types[i], &all[i]);
+  return Follow(output, format, &(Arguments){.all = all, .taken = arguments->taken}, count);
 }
 
 static int Print(Output output, const Char *format, va_list list) {
-  Arguments arguments = {0};
+  Arguments arguments = {.whole_format = format};
+  va_copy(arguments.whole_list, list);
   va_copy(arguments.list, list);
-  const Char *dollar = format;
-  while (*dollar != '\0' && *dollar != '$') ++dollar;
-  const int count = *dollar == '$' ? FollowWithPositions(output, format, &arguments)
-                                   : Follow(output, format, &arguments);
+  const int count = Follow(output, format, &arguments, 0);
   va_end(arguments.list);
+  va_end(arguments.whole_list);
   return count;
 }
 

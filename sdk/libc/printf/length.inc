@@ -7,7 +7,7 @@
 static inline bool IsDigit(int character) { return (unsigned)character - '0' < 10; }
 
 // Returns 0 if there are no digits.
-static int TakeNumber(const Char **format) {
+static inline int TakeNumber(const Char **format) {
   int64_t number = 0;
   for (; IsDigit(**format); ++*format) {
     if (number <= INT_MAX) number = number * 10 + (**format - '0');
@@ -16,7 +16,7 @@ static int TakeNumber(const Char **format) {
 }
 
 // Takes the "n$" that names an argument. Returns 0 if there is none.
-static int TakePosition(const Char **format) {
+static inline int TakePosition(const Char **format) {
   if (!IsDigit(**format)) return 0;
   const Char *end = *format;
   const int position = TakeNumber(&end);
@@ -42,7 +42,7 @@ static Length TakeWidthInBits(const Char **format) {
   }
 }
 
-static Length TakeLength(const Char **format) {
+static inline Length TakeLength(const Char **format) {
   switch (*(*format)++) {
     case 'h':
       return **format == 'h' ? ++*format, kChar : kShort;

@@ -54,10 +54,15 @@ static Outcome ScanInteger(Field *field, int base, bool is_signed) {
   if (base == 0) base = 10;
   unsigned long long magnitude = 0;
   bool overflows = false;
-  for (int digit; (digit = DigitValue(Next(field))) < base; Advance(field)) {
-    overflows |= magnitude >> 59 != 0 && magnitude > (ULLONG_MAX - digit) / base;
-    magnitude = magnitude * base + digit;
-    has_digits = true;
+  const Char *text;
+  for (int size = 0, count = 0; count == size && (size = NextRun(field, &text)) > 0;) {
+    int digit;
+    for (count = 0; count < size && (digit = DigitValue(text[count])) < base; ++count) {
+      overflows |= magnitude >> 59 != 0 && magnitude > (ULLONG_MAX - digit) / base;
+      magnitude = magnitude * base + digit;
+    }
+    has_digits |= count > 0;
+    AdvanceBy(field, count);
   }
   if (!has_digits) return kMismatch;
   magnitude = Saturated(magnitude, is_negative, is_signed, overflows, field->length);
@@ -82,19 +87,20 @@ typedef struct {
   char first[64];
 } Spelling;
 
-static void Spell(Spelling *spelling, char character) {
-  if (spelling->size == spelling->capacity) {
-    char *const larger = malloc(2 * spelling->capacity);
-    if (!larger) {
-      spelling->lacks_memory = true;
-      return;
-    }
-    memcpy(larger, spelling->text, spelling->size);
-    if (spelling->text != spelling->first) free(spelling->text);
-    spelling->text = larger;
-    spelling->capacity *= 2;
-  }
-  spelling->text[spelling->size++] = character;
+static bool Enlarge(Spelling *spelling) {
+  char *const larger = spelling->lacks_memory ? NULL : malloc(2 * spelling->capacity);
+  spelling->lacks_memory = !larger;
+  if (!larger) return false;
+  memcpy(larger, spelling->text, spelling->size);
+  if (spelling->text != spelling->first) free(spelling->text);
+  spelling->text = larger;
+  spelling->capacity *= 2;
+  return true;
+}
+
+static inline void Spell(Spelling *spelling, char character) {
+  if (spelling->size < spelling->capacity || Enlarge(spelling))
+    spelling->text[spelling->size++] = character;
 }
 
 static void Keep(Field *field, Spelling *spelling) {
@@ -104,7 +110,12 @@ static void Keep(Field *field, Spelling *spelling) {
 
 static bool KeepDigits(Field *field, Spelling *spelling, int base) {
   const int room = field->room;
-  while (DigitValue(Next(field)) < base) Keep(field, spelling);
+  const Char *text;
+  for (int size = 0, count = 0; count == size && (size = NextRun(field, &text)) > 0;) {
+    for (count = 0; count < size && DigitValue(text[count]) < base; ++count)
+      Spell(spelling, (char)text[count]);
+    AdvanceBy(field, count);
+  }
   return field->room < room;
 }
 

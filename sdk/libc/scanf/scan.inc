@@ -6,12 +6,12 @@
 #include "strings.inc"
 
 static void SkipSpaces(Input *input) {
-  while (IsSpace(Peek(input))) Skip(input);
+  while (IsSpace(Peek(input))) Skip(input, 1);
 }
 
 static Outcome Expect(Input *input, int character) {
   if (Peek(input) != character) return Peek(input) == EOF ? kFailure : kMismatch;
-  Skip(input);
+  Skip(input, 1);
   return kDone;
 }
 

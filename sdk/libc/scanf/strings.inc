@@ -49,7 +49,7 @@ static const Char *ParseSet(const Char *format, Set *set) {
   return format;
 }
 
-static bool Contains(const Set *set, int character) {
+static inline bool Contains(const Set *set, int character) {
   if (set->letter != '[') return set->letter == 'c' || !IsSpace(character);
   if ((unsigned)character < 256)
     return (set->bits[character / 8] >> character % 8 & 1) != set->is_inverted;
@@ -68,22 +68,23 @@ typedef struct {
   size_t capacity;
 } Destination;
 
-static inline bool Append(const Field *field, Destination *to, const void *bytes, size_t size) {
+static bool Append(const Field *field, Destination *to, const void *bytes, size_t size) {
   if (field->allocates && to->capacity - to->size < size) {
-    to->capacity = 2 * to->capacity + 32;
+    to->capacity = 2 * to->capacity + size + 32;
     char *const larger = realloc(to->bytes, to->capacity);
     if (!larger) return false;
     to->bytes = larger;
   }
-  for (size_t i = 0; to->bytes && i < size; ++i) to->bytes[to->size++] = ((const char *)bytes)[i];
+  // A program may scan a string into itself.
+  if (to->bytes) memmove(to->bytes + to->size, bytes, size);
+  to->size += size;
   return true;
 }
 
-// Takes the next character, and converts it if the target has the other kind.
-static bool Copy(Field *field, Destination *to, bool is_wide) {
+// Takes the next character for a target of the other kind.
+static bool Transcode(Field *field, Destination *to, bool is_wide) {
   const Char character = (Char)Next(field);
   Advance(field);
-  if (is_wide == (sizeof character > 1)) return Append(field, to, &character, sizeof character);
   if (!is_wide) {
     char bytes[MB_LEN_MAX];
     const int size = (int)wcrtomb(bytes, ValueOf(character), NULL);
@@ -93,7 +94,7 @@ static bool Copy(Field *field, Destination *to, bool is_wide) {
   mbstate_t state = {0};
   int size = (int)mbrtowc(&wide, (const char *)&character, 1, &state);
   // The width counts whole characters.
-  for (; size == -2 && Peek(field->input) != EOF; Skip(field->input))
+  for (; size == -2 && Peek(field->input) != EOF; Skip(field->input, 1))
     size = (int)mbrtowc(&wide, &(char){(char)Peek(field->input)}, 1, &state);
   return size >= 0 && Append(field, to, &wide, sizeof wide);
 }
@@ -101,8 +102,16 @@ static bool Copy(Field *field, Destination *to, bool is_wide) {
 static Outcome ReadString(Field *field, const Set *set, Destination *to) {
   const bool is_wide = field->length >= kLong;
   const int room = field->room;
-  for (int character; (character = Next(field)) != EOF && Contains(set, character);) {
-    if (!Copy(field, to, is_wide)) return kFailure;
+  const Char *text;
+  for (int size; (size = NextRun(field, &text)) > 0 && Contains(set, ValueOf(*text));) {
+    if (is_wide != (sizeof *text > 1)) {
+      if (!Transcode(field, to, is_wide)) return kFailure;
+      continue;
+    }
+    int count = 1;
+    while (count < size && Contains(set, ValueOf(text[count]))) ++count;
+    if (!Append(field, to, text, count * sizeof *text)) return kFailure;
+    AdvanceBy(field, count);
   }
   if (field->room == room) return kMismatch;
   if (set->letter == 'c') return field->room == 0 || __glibc_behavior ? kDone : kMismatch;

@@ -25,9 +25,14 @@ static inline int Peek(Input *input) {
   return input->file->rpos != input->file->rend ? *input->file->rpos : Refill(input);
 }
 
-static inline void Skip(Input *input) {
-  ++input->file->rpos;
-  ++input->taken;
+static inline int Ready(const Input *input, const char **text) {
+  *text = (const char *)input->file->rpos;
+  return input->file->rend - input->file->rpos;
+}
+
+static inline void Skip(Input *input, int count) {
+  input->file->rpos += count;
+  input->taken += count;
 }
 
 #include "scan.inc"

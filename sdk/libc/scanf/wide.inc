@@ -7,7 +7,7 @@ typedef struct {
   Source source;
   long long taken;
   bool has_next;
-  int next;
+  wchar_t next;
 } Input;
 
 static inline int ValueOf(wchar_t character) { return character; }
@@ -19,9 +19,14 @@ static inline int Peek(Input *input) {
   return input->next;
 }
 
-static inline void Skip(Input *input) {
-  input->has_next = false;
-  ++input->taken;
+static inline int Ready(const Input *input, const wchar_t **text) {
+  *text = &input->next;
+  return 1;
+}
+
+static inline void Skip(Input *input, int count) {
+  input->has_next = count == 0;
+  input->taken += count;
 }
 
 #include "scan.inc"
