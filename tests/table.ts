@@ -537,7 +537,7 @@ const integration = [
     slow(
       {
         'sdk/tests/standard-library': `parallel algorithms | time zones | <bits/stdc++.h>
-          has __gcd | std::wcout stops | the guide's table`,
+          has __gcd | std::wcout | the guide's table`,
       },
       'sdk/libcxx',
     ),
