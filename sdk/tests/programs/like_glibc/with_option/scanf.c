@@ -13,7 +13,7 @@ int main(void) {
     char text[128] = "";
     for (int i = Below(5); i > 0; --i) {
       AddOneOf(text,
-               "0|1|7|9|42|-|+|.|e|E|x|0x|p|f| |%|inf|inity|nan|]|4294967297|9223372036854775808");
+               "0|1|7|9|042|-|+|.|e|E|x|0x|p|f| |%|inf|inity|nan|]|4294967297|9223372036854775808");
     }
     _Alignas(16) unsigned char stored[2][512] = {0};
     int taken[2] = {-1, -1};
