@@ -33,17 +33,29 @@ long DirectoryFile::NumberAt(size_t position, uint64_t& number) {
   return 0;
 }
 
+long DirectoryFile::ListToPosition() {
+  while (position_ >= static_cast<int64_t>(entries_.size())) {
+    const long found = rest_ ? rest_->Next(entries_) : 0;
+    if (found == 0) rest_ = nullptr;
+    if (found <= 0) return found;
+  }
+  return 1;
+}
+
 long DirectoryFile::ReadEntries(UserAddress buffer, size_t size) {
   if (entry().removed()) return -ENOENT;
   if (entries_.empty()) {
     Vector<DirectoryEntry> entries;
     AddEntry(entries, ".", S_IFDIR);
     AddEntry(entries, "..", S_IFDIR);
-    RETURN_IF_ERROR(inode().List(entries));
+    RETURN_IF_ERROR(inode().BeginListing(entries, rest_));
     entries_.swap(entries);
   }
   size_t done = 0;
-  for (; position_ < static_cast<int64_t>(entries_.size()); ++position_) {
+  for (;; ++position_) {
+    const long reached = ListToPosition();
+    if (reached < 0 && done == 0) return reached;
+    if (reached <= 0) break;
     const auto position = static_cast<size_t>(position_);
     const auto& [name, type] = entries_[position];
     if (name.size() > kLongestName) continue;
@@ -79,7 +91,10 @@ int64_t DirectoryFile::Seek(int64_t offset, int whence) {
       position < 0) {
     return -EINVAL;
   }
-  if (position == 0) entries_.clear();
+  if (position == 0) {
+    entries_.clear();
+    rest_ = nullptr;
+  }
   return position_ = position;
 }
 

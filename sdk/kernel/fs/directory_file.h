@@ -26,9 +26,12 @@ class DirectoryFile final : public PathFile {
 
  private:
   long NumberAt(size_t position, uint64_t& number);
+  // Returns 1 if there is an entry at the position, and 0 if the directory ends before it.
+  long ListToPosition();
 
-  // Empty until the first read; then it starts with `.` and `..`.
+  // The entries so far, for seeking back. Empty until the first read; then `.` and `..` come first.
   Vector<DirectoryEntry> entries_;
+  Ref<Listing> rest_;
   int64_t position_ = 0;
 };
 

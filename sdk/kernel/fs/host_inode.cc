@@ -50,6 +50,26 @@ class HostName {
   std::string_view text_;
 };
 
+class HostListing final : public Listing {
+ public:
+  HostListing(int32_t stream, bool is_shared) : stream_(stream), is_shared_(is_shared) {}
+  ~HostListing() override { host::DropEntries(stream_); }
+
+  long Next(Vector<DirectoryEntry>& entries) override {
+    String name;
+    uint32_t type = 0;
+    const long found = host::ReadEntry(stream_, name, type);
+    if (found <= 0) return found;
+    if (is_shared_) name = UnescapeBytes(name);
+    AddEntry(entries, name, type);
+    return 1;
+  }
+
+ private:
+  int32_t stream_;
+  bool is_shared_;
+};
+
 // The access mode that the host's handle needs for these open flags.
 int HostAccess(int flags) {
   const int access = flags & 3;
@@ -220,12 +240,17 @@ class HostInode final : public Inode {
   }
 
   long List(Vector<DirectoryEntry>& entries) override {
-    const host::AddEntry add = [](void* list, std::string_view name, uint32_t type) {
-      AddEntry(*static_cast<Vector<DirectoryEntry>*>(list), name, type);
-    };
-    RETURN_IF_ERROR(host::ListDirectory(handle(), add, &entries));
-    if (!IsShared()) return 0;
-    for (DirectoryEntry& entry : entries) entry.name = UnescapeBytes(entry.name);
+    Ref<Listing> listing;
+    RETURN_IF_ERROR(BeginListing(entries, listing));
+    for (;;) {
+      if (const long found = listing->Next(entries); found <= 0) return found;
+    }
+  }
+
+  long BeginListing(Vector<DirectoryEntry>&, Ref<Listing>& rest) override {
+    const long stream = host::OpenEntries(handle());
+    RETURN_IF_ERROR(stream);
+    rest = MakeRef<HostListing>(static_cast<int32_t>(stream), IsShared());
     return 0;
   }
 

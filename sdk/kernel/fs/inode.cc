@@ -73,6 +73,8 @@ int* Inode::seals() { return nullptr; }
 long Inode::Lookup(std::string_view, int, Ref<Inode>&) { return -ENOENT; }
 long Inode::List(Vector<DirectoryEntry>&) { return 0; }
 
+long Inode::BeginListing(Vector<DirectoryEntry>& entries, Ref<Listing>&) { return List(entries); }
+
 long Inode::NumberOf(std::string_view name, uint64_t& number) {
   Ref<Inode> child;
   RETURN_IF_ERROR(Lookup(name, kNoOpen, child));

@@ -49,6 +49,13 @@ struct DirectoryEntry {
 
 void AddEntry(Vector<DirectoryEntry>& entries, std::string_view name, uint32_t type);
 
+// The entries that a directory had at some time, read one by one.
+class Listing : public RefCounted {
+ public:
+  // Appends the next entry and returns 1, or returns 0 at the end.
+  virtual long Next(Vector<DirectoryEntry>& entries) = 0;
+};
+
 // What `statfs` reports.
 struct Space {
   uint32_t magic = 0x9fa0;  // PROC_SUPER_MAGIC
@@ -128,6 +135,8 @@ class Inode : public RefCounted {
   virtual long Lookup(std::string_view name, int intent, Ref<Inode>& child);
   // Without `.` and `..`.
   virtual long List(Vector<DirectoryEntry>& entries);
+  // A directory that can be large leaves its entries to `rest`. The default calls List.
+  virtual long BeginListing(Vector<DirectoryEntry>& entries, Ref<Listing>& rest);
   // The child's st_ino.
   virtual long NumberOf(std::string_view name, uint64_t& number);
   // `mode` has the type of a regular file, directory, FIFO or socket. An empty name creates a

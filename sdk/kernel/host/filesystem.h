@@ -74,9 +74,11 @@ long SyncFile(FileHandle file, bool data_only);
 long AppendFile(FileHandle file, ConstBytes from);
 long ResizeFile(FileHandle file, int64_t size);
 
-// Calls `add` with the name and type of each entry.
-using AddEntry = void (*)(void* context, std::string_view name, uint32_t type);
-long ListDirectory(FileHandle directory, AddEntry add, void* context);
+// Returns a stream of the directory's entries, which the caller drops.
+long OpenEntries(FileHandle directory);
+// Returns 1, or 0 at the end.
+long ReadEntry(int32_t stream, String& name, uint32_t& type);
+void DropEntries(int32_t stream);
 
 long CreateDirectoryAt(FileHandle directory, std::string_view name);
 long RemoveAt(FileHandle directory, std::string_view name, bool is_directory);

@@ -45,21 +45,23 @@ String MarkAnyTarget(std::string_view name) {
 
 }  // namespace
 
-long ListDirectory(FileHandle directory, AddEntry add, void* context) {
+long OpenEntries(FileHandle directory) {
   FileResult<int32_t> stream;
   wasi_read_directory(directory, &stream);
-  if (stream.failed) return stream.error();
-  FileResult<WasiDirectoryEntry> entry;
-  for (;;) {
-    wasi_read_entry(stream.value, &entry);
-    if (entry.failed || !entry.value.present) break;
-    const WasiList<char> name = entry.value.name;
-    add(context, {name.items, name.size}, FromFileType(entry.value.type));
-    FreeResult(name.items);
-  }
-  wasi_drop_entries(stream.value);
-  return entry.error();
+  return stream.failed ? stream.error() : stream.value;
 }
+
+long ReadEntry(int32_t stream, String& name, uint32_t& type) {
+  FileResult<WasiDirectoryEntry> entry;
+  wasi_read_entry(stream, &entry);
+  if (entry.failed || !entry.value.present) return entry.error();
+  name.append(entry.value.name.items, entry.value.name.size);
+  type = FromFileType(entry.value.type);
+  FreeResult(entry.value.name.items);
+  return 1;
+}
+
+void DropEntries(int32_t stream) { wasi_drop_entries(stream); }
 
 long CreateDirectoryAt(FileHandle directory, std::string_view name) {
   FileResult<> result;

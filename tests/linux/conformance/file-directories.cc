@@ -151,6 +151,19 @@ void Large() {
   closedir(directory);
   Print("entries", static_cast<long long>(names.size()));
   Print("no name twice", std::adjacent_find(names.begin(), names.end()) == names.end());
+
+  // A position far ahead is valid before anything there has been read, and after rewinding.
+  directory = opendir("large");
+  for (int i = 0; i < 2500; i++) readdir(directory);
+  const long far = telldir(directory);
+  const std::vector<std::string> behind = Names(directory);
+  rewinddir(directory);
+  readdir(directory);
+  seekdir(directory, far);
+  Print("the same names behind a far position", Names(directory) == behind);
+  Print("their count", static_cast<long long>(behind.size()));
+  closedir(directory);
+
   dirent** list = nullptr;
   const int count = scandir(
       "large", &list, [](const dirent* entry) { return int{entry->d_name[0] != '.'}; }, alphasort);

@@ -263,7 +263,7 @@ export class Codec {
   encodeNames(
     directory: number,
     part: number,
-    names: ReadonlyMap<string, Inode | number>,
+    names: { keys(): Iterable<string>; values(): Iterable<Inode | number> },
   ): Uint8Array {
     const writer = this.#begin();
     // One string decodes many times faster than one for each name.

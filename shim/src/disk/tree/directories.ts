@@ -10,6 +10,17 @@ import { NotLoaded } from './loading.ts';
 const READ_AHEAD_INODES = 1024;
 const READ_AHEAD_NAMES = 2048;
 
+/** How many entries ahead a listing reads inodes: at its first miss, and at most. */
+const FIRST_LISTED_INODES = 256;
+const MOST_LISTED_INODES = 16_384;
+
+/**
+ * Returns the next child of a directory, or undefined at its end.
+ *
+ * @throws NotLoaded
+ */
+export type Listing = () => readonly [name: string, inode: Inode] | undefined;
+
 /** Looks names up. It reads a directory's names, and the inodes that they refer to, on demand. */
 export class Directories {
   readonly #parts: ReaderParts;
@@ -59,6 +70,35 @@ export class Directories {
     }
     if (missing.size !== 0) throw new NotLoaded(() => this.#inodes.load(missing));
     return children;
+  }
+
+  /**
+   * Begins to list the children one by one. It leaves out the names that are added or removed
+   * meanwhile, and those that are lost to damage.
+   *
+   * @throws NotLoaded
+   */
+  listing(directory: DirectoryInode): Listing {
+    if (!directory.isLoaded) throw new NotLoaded(() => this.load(directory));
+    const cursor = directory.entries.cursor();
+    let ahead = FIRST_LISTED_INODES;
+    const loadAhead = (): Promise<void> => {
+      const numbers = cursor.peek(ahead).flatMap(([, at]) => (typeof at === 'number' ? at : []));
+      ahead = Math.min(4 * ahead, MOST_LISTED_INODES);
+      const missing = numbers.filter((ino) => this.#inodes.find(ino) === undefined);
+      return this.#inodes.load(missing.map((ino) => this.#inodes.group(groupIndexOf(ino))));
+    };
+    return () => {
+      for (;;) {
+        const [next] = cursor.peek(1);
+        if (next === undefined) return undefined;
+        const [name, entry] = next;
+        const inode = typeof entry === 'object' ? entry : this.#bind(directory, name, entry);
+        if (inode === undefined) throw new NotLoaded(loadAhead);
+        cursor.advance();
+        if (inode !== null) return [name, inode];
+      }
+    };
   }
 
   /**

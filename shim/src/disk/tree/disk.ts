@@ -1,6 +1,6 @@
 import type { CommitInfo } from '../commit/committer.ts';
 import { DiskError } from '../error.ts';
-import type { Directories } from './directories.ts';
+import type { Directories, Listing } from './directories.ts';
 import { FileData, type FileDataParts } from './file-data.ts';
 import type { InodeTable } from './inode-table.ts';
 import {
@@ -151,6 +151,11 @@ export class Disk extends FileData {
   /** The children of a directory by name, as they are now. Damaged ones are left out. */
   entries(directory: DirectoryInode): ReadonlyMap<string, Inode> {
     return this.#directories.list(directory);
+  }
+
+  /** As {@link entries}, but each step takes the same time in a directory of any size. */
+  listing(directory: DirectoryInode): Listing {
+    return this.#directories.listing(directory);
   }
 
   /**

@@ -1,3 +1,4 @@
+import { DirectoryEntries } from './directory-entries.ts';
 import type { Page } from './page.ts';
 
 /** The type of a file system entry. */
@@ -141,7 +142,7 @@ export class DirectoryInode extends InodeBase {
    * The children by name, in order of creation. A child that has not been looked up yet is its inode
    * number. Empty until {@link isLoaded}.
    */
-  readonly entries = new Map<string, Inode | number>();
+  readonly entries = new DirectoryEntries<Inode | number>();
   isLoaded = true;
   loading: Promise<void> | undefined;
   /** Some of its names are lost. */

@@ -75,6 +75,26 @@ test('small files share records, and mounting reads few of them', async () => {
   await disk.close();
 });
 
+test('a listing reads the inodes of its first names only, and the others in a few steps', async () => {
+  const [disk, store] = await reopen(await diskOfFiles(6400, 300, 6400));
+  const directory = await findInode(disk, '0');
+  assert.equal(directory?.type, 'directory');
+  const next = await whenLoaded(() => disk.listing(directory));
+  store.bytes = 0;
+  assert.equal((await whenLoaded(next))?.[0], '0');
+  assert.equal((await whenLoaded(next))?.[0], '1');
+  let waits = 0;
+  for (let i = 2; i < 6400; i++) {
+    if (i === 100) assert.ok(store.bytes < 150_000, `${store.bytes} bytes`);
+    const entry = whenLoaded(next);
+    if (entry instanceof Promise) waits++;
+    assert.equal((await entry)?.[0], String(i));
+  }
+  assert.equal(next(), undefined);
+  assert.ok(waits <= 4, `${waits} waits`);
+  await disk.close();
+});
+
 test('mounting reads little after a tree was unpacked and no checkpoint has run', async () => {
   const medium = new MemoryMedium();
   const [disk] = await reopen(medium);

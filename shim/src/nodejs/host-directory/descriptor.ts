@@ -19,9 +19,10 @@ import { failWith } from '../../wasi/filesystem/error.ts';
 import { ExtendedDescriptor } from '../../wasi/filesystem/requests.ts';
 import { HostInputStream, HostOutputStream, readAt, writeAt } from './data.ts';
 import { attempt, codeOf, translate } from './errors.ts';
-import { escapeBytes, unescapeBytes } from './escapes.ts';
+import { unescapeBytes } from './escapes.ts';
 import { deniedTo, FirstMode } from './first-mode.ts';
 import { isSameFile, lstat, type HostFile } from './host-file.ts';
+import { HostListing } from './listing.ts';
 import type { HostMount } from './mount.ts';
 import { allowsLinkTarget } from './names.ts';
 import { replaceBySpecialFile } from './special-files.ts';
@@ -218,15 +219,7 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
   // ---- directories ---------------------------------------------------------------------------
 
   readDirectory(): DirectoryEntryStream {
-    const entries = this.#walk('.', 'keep', ({ path }) =>
-      fs.readdirSync(unescapeBytes(path), { withFileTypes: true, encoding: 'buffer' }),
-    ).values();
-    return {
-      readDirectoryEntry() {
-        const entry = entries.next().value;
-        return entry && { type: typeOf(entry), name: escapeBytes(entry.name) };
-      },
-    };
+    return this.#walk('.', 'keep', (place) => new HostListing(place, this.#mount.listings));
   }
 
   protected open(pathFlags: number, path: string, how: number, flags: number): HostDescriptor {
@@ -341,7 +334,13 @@ export class HostDescriptor extends ExtendedDescriptor implements Descriptor {
   // ---- inside --------------------------------------------------------------------------------
 
   #walk<T>(path: string, last: LastLink, use: (place: Place) => T, creates = false): T {
-    return attempt(() => walk(this.#mount, this.#file, path, last, use, creates));
+    const noteAndUse = (place: Place): T => {
+      if (place.stats === undefined) {
+        for (const listing of this.#mount.listings) listing.noteAbsent(place);
+      }
+      return use(place);
+    };
+    return attempt(() => walk(this.#mount, this.#file, path, last, noteAndUse, creates));
   }
 
   #existing(pathFlags: number, path: string): BigIntStats {

@@ -41,7 +41,15 @@ export class HostDirectory implements Volume {
     const table = new FileTable(system === 'linux' && fs.existsSync('/proc/self/fd'), opener);
     this.#path = path;
     const root = pinDirectory(table, path);
-    this.#mount = { root, table, readOnly, system, fileSystems, umask: readUmask() };
+    this.#mount = {
+      root,
+      table,
+      readOnly,
+      system,
+      fileSystems,
+      umask: readUmask(),
+      listings: new Set(),
+    };
   }
 
   openRoot(): Descriptor {
@@ -71,6 +79,7 @@ export class HostDirectory implements Volume {
   }
 
   close(): void {
+    for (const listing of this.#mount.listings) listing[Symbol.dispose]();
     this.#mount.table.close();
   }
 

@@ -1,6 +1,7 @@
 import fs, { type BigIntStats } from 'node:fs';
 import { unescapeBytes } from './escapes.ts';
 import type { FileTable, HostFile } from './host-file.ts';
+import type { HostListing } from './listing.ts';
 
 /** What the descriptors of one host directory share. */
 export interface HostMount {
@@ -10,6 +11,8 @@ export interface HostMount {
   readonly system: NodeJS.Platform;
   readonly fileSystems: FileSystems;
   readonly umask: number;
+  /** The listings that keep a stream of the host open. */
+  readonly listings: Set<HostListing>;
   /** The directory that the program has created since it last opened anything. */
   newDirectory?: BigIntStats | undefined;
   /** Whether the program reads a time's seconds as a signed number, as backtab's kernel does. */

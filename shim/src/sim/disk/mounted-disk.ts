@@ -1,6 +1,7 @@
 import { diskParts } from '../../disk/commit/mount.ts';
 import { treeWithoutStore } from '../../disk/commit/read-only.ts';
 import { Disk, type DirectoryInode, type FileInode, type Inode } from '../../disk/index.ts';
+import type { Listing } from '../../disk/tree/directories.ts';
 import type { SimulationHooks } from '../../disk/tree/disk.ts';
 import { MAX_FILE_SIZE, tooLarge } from '../../disk/tree/file-data.ts';
 import type { SymlinkInode } from '../../disk/tree/inode.ts';
@@ -134,6 +135,12 @@ export class MountedDisk extends Disk {
   override entries(directory: DirectoryInode): ReadonlyMap<string, Inode> {
     this.#provide(directory);
     return super.entries(directory);
+  }
+
+  /** It still has the names that are removed meanwhile, since recorded failures depend on that. */
+  override listing(directory: DirectoryInode): Listing {
+    const entries = this.entries(directory).entries();
+    return () => entries.next().value;
   }
 
   #provide(directory: DirectoryInode, name?: string): void {

@@ -122,18 +122,26 @@ export class KernelDescriptor implements Descriptor {
     const { calls, fd: directory } = this.#file;
     // Another descriptor has a position of its own.
     const fd = checked(await calls.call('openat', directory, '.', open.directory));
-    const entries: DirectoryEntry[] = [];
+    let batch: DirectoryEntry[] = [];
     const collect = (size: number, memory: Uint8Array, buffer: number): number => {
-      entries.push(...directoryEntries(memory.subarray(buffer, buffer + Math.max(size, 0))));
+      batch = [...directoryEntries(memory.subarray(buffer, buffer + Math.max(size, 0)))].reverse();
       return size;
     };
-    let size;
-    do size = await calls.callWith(collect, 'getdents64', fd, { output: 32_768 }, 32_768);
-    while (size > 0);
-    void calls.call('close', fd);
-    checked(size);
-    const remaining = entries.values();
-    return { readDirectoryEntry: () => remaining.next().value };
+    const refill = async (): Promise<void> => {
+      let size;
+      do size = await calls.callWith(collect, 'getdents64', fd, { output: 4096 }, 4096);
+      while (checked(size) > 0 && batch.length === 0);
+    };
+    const close = (): void => void calls.call('close', fd);
+    // The listing has the names of this moment, not those of the first read.
+    await refill().catch((error: unknown) => {
+      close();
+      throw error;
+    });
+    return {
+      readDirectoryEntry: () => batch.pop() ?? refill().then(() => batch.pop()),
+      [Symbol.dispose]: close,
+    };
   }
 
   async readlinkAt(path: string): Promise<string> {

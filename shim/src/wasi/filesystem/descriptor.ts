@@ -238,7 +238,14 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
   // ---- directories ---------------------------------------------------------------------------
 
   readDirectory(): DirectoryEntryStream | Promise<DirectoryEntryStream> {
-    return this.#pass(() => new EntryStream(this.#disk.entries(this.#directory())));
+    return this.#pass(() => {
+      const listing = this.#disk.listing(this.#directory());
+      const next = (): DirectoryEntry | undefined => {
+        const entry = listing();
+        return entry && { type: typeOf(entry[1]), name: entry[0] };
+      };
+      return { readDirectoryEntry: () => this.#pass(next) };
+    });
   }
 
   createDirectoryAt(path: string): void | Promise<void> {
@@ -534,23 +541,6 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
     return result.catch((error: unknown) => {
       throw fail(error);
     });
-  }
-}
-
-/** The `directory-entry-stream` resource: the entries as they were when it was made. */
-class EntryStream implements DirectoryEntryStream {
-  readonly #entries: readonly (readonly [string, Inode])[];
-  #next = 0;
-
-  constructor(entries: ReadonlyMap<string, Inode>) {
-    this.#entries = [...entries];
-  }
-
-  readDirectoryEntry(): DirectoryEntry | undefined {
-    const entry = this.#entries[this.#next++];
-    if (entry === undefined) return undefined;
-    const [name, inode] = entry;
-    return { type: typeOf(inode), name };
   }
 }
 

@@ -3,7 +3,12 @@
  * leave them to the C library.
  */
 import type { ByteSink } from '../../abi/byte-sink.ts';
-import type { Descriptor, DescriptorType, DirectoryEntry } from '../../generated/filesystem.ts';
+import type {
+  Descriptor,
+  DescriptorType,
+  DirectoryEntry,
+  DirectoryEntryStream,
+} from '../../generated/filesystem.ts';
 import type { InputStream, OutputStream, Pollable } from '../../generated/io.ts';
 import { then, type Eventual } from './calls.ts';
 import { codeOf, failure, writtenBefore } from './errno.ts';
@@ -76,8 +81,8 @@ export class DiskFile {
   readonly preopenedAt: string | undefined;
   flags: number;
   position = 0;
-  /** A directory's entries when it was last read from the start. Cookies are indices into it. */
-  entries: readonly DirectoryEntry[] | undefined;
+  /** A directory's entries since it was last read from the start. Cookies are indices into them. */
+  listing: { readonly read: DirectoryEntry[]; readonly rest: DirectoryEntryStream } | undefined;
 
   constructor(descriptor: Descriptor, flags: number, preopenedAt?: string) {
     this.descriptor = descriptor;
@@ -119,6 +124,7 @@ export class DiskFile {
   }
 
   close(): void {
+    this.listing?.rest[Symbol.dispose]?.();
     this.descriptor[Symbol.dispose]?.();
   }
 

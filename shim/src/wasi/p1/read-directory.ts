@@ -1,4 +1,4 @@
-import type { Descriptor, DirectoryEntry } from '../../generated/filesystem.ts';
+import type { Descriptor } from '../../generated/filesystem.ts';
 import { codeOf } from './errno.ts';
 import { fileTypes } from './metadata.ts';
 import type { DiskFile } from './open-files.ts';
@@ -19,12 +19,22 @@ export async function readDirectory(
   buffer: Uint8Array,
   cookie: number,
 ): Promise<number> {
-  if (cookie === 0 || file.entries === undefined) file.entries = await list(file.descriptor);
+  if (cookie === 0 || file.listing === undefined) {
+    const rest = await file.descriptor.readDirectory();
+    file.listing?.rest[Symbol.dispose]?.();
+    file.listing = { read: ['.', '..'].map((name) => ({ type: 'directory', name })), rest };
+  }
+  const { read, rest } = file.listing;
   const header = new Uint8Array(HEADER_SIZE);
   const view = new DataView(header.buffer);
   let used = 0;
   for (let index = cookie; used < buffer.length; index++) {
-    const entry = file.entries[index];
+    while (index >= read.length) {
+      const next = await rest.readDirectoryEntry();
+      if (next === undefined) break;
+      read.push(next);
+    }
+    const entry = read[index];
     if (entry === undefined) break;
     const inode = await inodeOf(file.descriptor, entry.name);
     if (inode === undefined) continue;
@@ -40,23 +50,6 @@ export async function readDirectory(
     }
   }
   return used;
-}
-
-async function list(directory: Descriptor): Promise<DirectoryEntry[]> {
-  const entries: DirectoryEntry[] = [
-    { type: 'directory', name: '.' },
-    { type: 'directory', name: '..' },
-  ];
-  const stream = await directory.readDirectory();
-  try {
-    for (;;) {
-      const entry = await stream.readDirectoryEntry();
-      if (entry === undefined) return entries;
-      entries.push(entry);
-    }
-  } finally {
-    stream[Symbol.dispose]?.();
-  }
 }
 
 /** Undefined for an entry that has been removed, and 0 for `..`, which a descriptor cannot reach. */

@@ -237,7 +237,12 @@ function list(
         target.put(entries);
         return entries.length > 0;
       }, fail),
-    close: () => resolve({ tag: 'ok' }),
+    close() {
+      resolve({ tag: 'ok' });
+      const dispose = (source: p2.DirectoryEntryStream): void => source[Symbol.dispose]?.();
+      if (opening instanceof Promise) opening.then(dispose, () => undefined);
+      else dispose(opening);
+    },
   });
   return [stream, future];
 }
