@@ -138,6 +138,9 @@ self.onmessage = async ({ data: request }: MessageEvent<BareRequest>) => {
     postMessage('ready');
     return;
   }
+  // The same warm-up as in traffic.cc.
+  await roundTrip(channel);
+  await roundTrip(channel);
   const figures: BareFigures = {
     roundTrip: await roundTrip(channel),
     bulk: Math.max(...(await inTurn(sizes, (size) => throughput(channel, size)))),

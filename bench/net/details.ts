@@ -11,11 +11,8 @@ import { memoryOf } from '../support/memory.ts';
 import { median, save, table } from '../support/report.ts';
 import type { BareFigures } from './bare.ts';
 import {
-  bareWorker,
-  measureBare,
-  measureBroadcastChannel,
+  compareWithBare,
   measureNatively,
-  measureTcp,
   milliseconds,
   port,
   startTraffic,
@@ -32,21 +29,6 @@ const measurements: Measurements = [
   ['connects', 'HOST', port, milliseconds],
   ['refused', 'HOST', '7072', milliseconds],
 ];
-
-/** The same between two workers of one page, over a MessagePort. */
-function askBarePorts(page: Page): Promise<unknown> {
-  return page.evaluate(async (url) => {
-    const { port1, port2 } = new MessageChannel();
-    const ask = (role: string, own: MessagePort): Promise<unknown> =>
-      new Promise((resolve) => {
-        const worker = new Worker(url, { type: 'module' });
-        worker.onmessage = (event: MessageEvent<unknown>) => resolve(event.data);
-        worker.postMessage({ role, channel: '', port: own }, [own]);
-      });
-    await ask('answer', port1);
-    return ask('measure', port2);
-  }, bareWorker);
-}
 
 /** Milliseconds from the end of a node to that of its peer, which ends when it sees the reset. */
 async function measureDeath(watching: Page, dying: Page): Promise<number> {
@@ -115,10 +97,8 @@ interface BrowserFigures {
 
 async function measure(pages: Pages, native: Figures): Promise<BrowserFigures> {
   const [one, other] = [await pages.open(), await pages.open()];
-  const broadcastChannel = await measureBroadcastChannel(one, other);
-  const messagePort = await measureBare(() => askBarePorts(one));
-  const tabs = await measureTcp(one, other, 'broadcastchannel', measurements);
-  const page = await measureTcp(one, one, 'auto', measurements);
+  const { tcp: tabs, bare: broadcastChannel } = await compareWithBare(one, other, measurements);
+  const { tcp: page, bare: messagePort } = await compareWithBare(one, one, measurements);
   const rows = Array.from(tabs, ([what, { values, unit }]) => ({
     what,
     unit,

@@ -2,7 +2,7 @@
 // what, how much, unit.
 //
 //   traffic serve PORT                          answers the others until it is killed
-//   traffic round-trips HOST PORT MS            one byte there and back
+//   traffic round-trips HOST PORT MS            one byte there and back, after a warm-up
 //   traffic bulk HOST PORT MS SIZE              writes of SIZE bytes, until the server has them all
 //   traffic connects HOST PORT MS               one connection after the other
 //   traffic refused HOST PORT MS                the same to a port where nobody listens
@@ -14,6 +14,7 @@
 #include <fcntl.h>
 #include <netdb.h>
 #include <poll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -106,6 +107,10 @@ long RepeatFor(long milliseconds, const std::function<void()>& operation) {
 }
 
 int Serve(int port) {
+  rlimit descriptors;
+  if (getrlimit(RLIMIT_NOFILE, &descriptors) != 0) Die("getrlimit");
+  descriptors.rlim_cur = descriptors.rlim_max;
+  if (setrlimit(RLIMIT_NOFILE, &descriptors) != 0) Die("setrlimit");
   const int listener = socket(AF_INET, SOCK_STREAM, 0);
   const int on = 1;
   setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
@@ -158,11 +163,14 @@ int Serve(int port) {
 
 void RoundTrips(const sockaddr_in& server, long milliseconds) {
   const int fd = ConnectFor(server, kEcho);
-  const auto start = Clock::now();
-  const long count = RepeatFor(milliseconds, [fd] {
+  const auto round_trip = [fd] {
     WriteAll(fd, "x", 1);
     ReadByte(fd);
-  });
+  };
+  // Each run is a new node, whose code the engine has yet to optimize.
+  RepeatFor(2 * milliseconds, round_trip);
+  const auto start = Clock::now();
+  const long count = RepeatFor(milliseconds, round_trip);
   Report("round trip of 1 byte", Microseconds(Clock::now() - start) / count, "µs");
 }
 

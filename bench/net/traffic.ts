@@ -10,8 +10,8 @@ import { median } from '../support/report.ts';
 import type { BareFigures } from './bare.ts';
 
 const traffic = compileBoth('net/traffic');
-export const bareWorker = await bundleWorker('net/bare');
-const rounds = 3;
+const bareWorker = await bundleWorker('net/bare');
+const rounds = 5;
 export const port = '7071';
 export const milliseconds = '500';
 
@@ -59,41 +59,59 @@ export async function startTraffic(
   if (printed.startsWith('ended: ')) throw new Error(printed);
 }
 
-export async function measureTcp(
-  server: Page,
-  client: Page,
-  carrier: backtab.CarrierName,
-  measurements: Measurements,
-): Promise<Figures> {
-  const name = `server-${carrier}`;
-  await startTraffic(server, { args: ['serve', port], name, carrier });
-  const figures: Figures = new Map();
-  for (let round = 0; round < rounds; round++) {
-    for (const args of measurements) {
-      const given = args.map((arg) => (arg === 'HOST' ? name : arg));
-      add(figures, await runInPage(client, { ...inNetwork, args: given, carrier }));
-    }
-  }
-  return figures;
+/** A bare BroadcastChannel between workers of two tabs. */
+async function askBareChannel(one: Page, other: Page, round: number): Promise<unknown> {
+  const channel = `bare-${round}`;
+  await startWorker(one, bareWorker, { role: 'answer', channel });
+  return startWorker(other, bareWorker, { role: 'measure', channel });
 }
 
-export async function measureBare(ask: (round: number) => Promise<unknown>): Promise<BareFigures> {
+/** A bare MessagePort between two workers of one page. */
+function askBarePort(page: Page): Promise<unknown> {
+  return page.evaluate(async (url) => {
+    const { port1, port2 } = new MessageChannel();
+    const ask = (role: string, own: MessagePort): Promise<unknown> =>
+      new Promise((resolve) => {
+        const worker = new Worker(url, { type: 'module' });
+        worker.onmessage = (event: MessageEvent<unknown>) => resolve(event.data);
+        worker.postMessage({ role, channel: '', port: own }, [own]);
+      });
+    await ask('answer', port1);
+    return ask('measure', port2);
+  }, bareWorker);
+}
+
+/** TCP, and the bare channel that carries it. */
+export interface Comparison {
+  readonly tcp: Figures;
+  readonly bare: BareFigures;
+}
+
+/** Measures between two tabs, or in one page if both are the same. TCP and its baseline take turns. */
+export async function compareWithBare(
+  server: Page,
+  client: Page,
+  measurements: Measurements,
+): Promise<Comparison> {
+  const carrier = server === client ? 'auto' : 'broadcastchannel';
+  const name = `server-${carrier}`;
+  await startTraffic(server, { args: ['serve', port], name, carrier });
+  const tcp: Figures = new Map();
   const all: BareFigures[] = [];
-  // cast: the measuring worker answers with nothing else.
-  for (let round = 0; round < rounds; round++) all.push((await ask(round)) as BareFigures);
-  return {
+  for (let round = 0; round < rounds; round++) {
+    const asking = server === client ? askBarePort(server) : askBareChannel(server, client, round);
+    // cast: the measuring worker answers with nothing else.
+    all.push((await asking) as BareFigures);
+    for (const args of measurements) {
+      const given = args.map((arg) => (arg === 'HOST' ? name : arg));
+      add(tcp, await runInPage(client, { ...inNetwork, args: given, carrier }));
+    }
+  }
+  const bare = {
     roundTrip: median(all.map(({ roundTrip }) => roundTrip)),
     bulk: median(all.map(({ bulk }) => bulk)),
     small: median(all.map(({ small }) => small)),
     newChannel: median(all.map(({ newChannel }) => newChannel)),
   };
-}
-
-/** A bare BroadcastChannel between workers of two tabs. */
-export function measureBroadcastChannel(one: Page, other: Page): Promise<BareFigures> {
-  return measureBare(async (round) => {
-    const channel = `bare-${round}`;
-    await startWorker(one, bareWorker, { role: 'answer', channel });
-    return startWorker(other, bareWorker, { role: 'measure', channel });
-  });
+  return { tcp, bare };
 }

@@ -34,6 +34,23 @@ function tableOf(rows: readonly Row[]): string {
   return markdownTable([headings.with(0, `Work in ${place}`), ...results]);
 }
 
+/** A line for each work, with the ratio of its times at the two sizes in each place. */
+function growthTable(rows: readonly Row[]): string {
+  const places = [...new Set(rows.map(({ where }) => where))];
+  // The last place has all works, in their order.
+  const lines = rows
+    .filter(({ where }) => where === places.at(-1))
+    .map(({ what, baseline }) => [
+      what,
+      baseline?.name.split(' ')[0] ?? '',
+      ...places.map((place) => {
+        const row = rows.find((each) => each.what === what && each.where === place);
+        return row?.baseline === undefined ? '–' : (row.value / row.baseline.value).toFixed(1);
+      }),
+    ]);
+  return markdownTable([['Work', 'Small size', ...places], ...lines]);
+}
+
 const list = (items: readonly string[]): string => new Intl.ListFormat('en-GB').format(items);
 
 /** Says where and when the figures were measured, with a paragraph for each set of conditions. */
@@ -58,7 +75,8 @@ function contentsOf(name: string, results: Results): string {
     return markdownTable(headlineCells(rowsOf(results))) + (isBusy ? warning : '');
   }
   const rows = rowsOf(results).filter(({ table }) => table === name);
-  return rows.length === 0 ? 'This has not been measured.' : tableOf(rows);
+  if (rows.length === 0) return 'This has not been measured.';
+  return name === 'growth' ? growthTable(rows) : tableOf(rows);
 }
 
 /** Returns the text of a page with its blocks made anew. */

@@ -18,6 +18,7 @@ export type Table =
   | 'applications'
   | 'files'
   | 'network'
+  | 'growth'
   | 'interfaces'
   | 'processes'
   | 'simulator'
