@@ -1,5 +1,8 @@
 import { DiskError } from '../error.ts';
 
+/** A larger sequence number in a record is damage: counting on from it would soon be inexact. */
+export const MAX_SEQUENCE = 2 ** 52;
+
 const encoder = new TextEncoder();
 // A name may begin with U+FEFF, which is no byte-order mark there.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });

@@ -1,4 +1,5 @@
 import type { Cancel, Clock } from '../../host/clock.ts';
+import type { Invariants } from '../../invariant.ts';
 import { DiskError } from '../error.ts';
 import type { DirectoryInode, FileInode, Inode } from '../tree/inode.ts';
 import type { Changes, Cut, Unit } from './cut.ts';
@@ -27,6 +28,7 @@ const NAME_COST = 32;
 export interface CommitterParts extends ReaderParts {
   readonly inodes: InodeTable;
   readonly journal: Journal;
+  readonly invariants: Invariants;
   /** Reads what a checkpoint needs of these units. */
   readonly load: (units: readonly Unit[]) => Promise<unknown>;
 }
@@ -78,6 +80,7 @@ export class Committer {
   readonly #clock: Clock;
   readonly #store: Store;
   readonly #journal: Journal;
+  readonly #invariants: Invariants;
   readonly #parts: CommitterParts;
   readonly #options: CommitterOptions;
 
@@ -113,18 +116,27 @@ export class Committer {
   #closed = false;
   /** An fsync has returned since the last cut, and no commit has its changes yet. */
   #hasDeferredSync = false;
+  /** For assertions: the number of cuts, and the number of the last one that has each durability. */
+  #cuts = 0;
+  readonly #lastCut: Record<Durability, number> = { relaxed: 0, strict: 0 };
 
   constructor(clock: Clock, parts: CommitterParts, options: CommitterOptions) {
     this.#clock = clock;
     this.#parts = parts;
     this.#store = parts.store;
     this.#journal = parts.journal;
+    this.#invariants = parts.invariants;
     this.#options = options;
   }
 
   /** Bytes of journal that have not been checkpointed. */
   get journalBytes(): number {
     return this.#journal.bytes;
+  }
+
+  /** Whether an invariant is broken, so that the store must stay as it is. */
+  get isBroken(): boolean {
+    return this.#invariants.broken !== undefined;
   }
 
   /** Whether the journal is over its limit. */
@@ -242,6 +254,7 @@ export class Committer {
    * then this one cannot.
    */
   async mount(seconds: number, owner: string): Promise<void> {
+    if (this.failure !== undefined) throw this.failure;
     this.#journal.mount(seconds, owner);
     // What earlier owners have committed may not be durable yet.
     this.#unflushed = true;
@@ -306,6 +319,7 @@ export class Committer {
   async checkpoint(): Promise<void> {
     while (this.#journal.hasUnits && this.#mayCheckpoint) {
       await this.#parts.load(this.#journal.unreadUnits());
+      if (this.failure !== undefined) throw this.failure;
       await (this.#running?.done ?? this.#begin('relaxed', true));
     }
   }
@@ -328,10 +342,10 @@ export class Committer {
   #commitOrUseReserve(durability: Durability): Promise<void> | undefined {
     const mayRepeat = this.#freedBytes !== undefined || this.#running !== undefined;
     const wasFull = this.#full;
-    const committed = this.#commit(durability);
+    const committed = this.#sync(durability);
     if (wasFull || !mayRepeat) return committed;
     return committed?.catch((error: unknown) => {
-      if (this.#mayUseReserve) return this.#commit(durability);
+      if (this.#mayUseReserve) return this.#sync(durability);
       throw error;
     });
   }
@@ -340,6 +354,20 @@ export class Committer {
   get #mayUseReserve(): boolean {
     const dataBytes = this.#dirtyPages.size * this.#parts.codec.blockSize;
     return this.#full && (this.#freedBytes ?? -1) >= dataBytes;
+  }
+
+  /** A commit whose end the program takes as a promise. */
+  #sync(durability: Durability): Promise<void> | undefined {
+    const newest = this.#inFlight === 0 ? this.#lastCut.relaxed : this.#cuts;
+    const needed = this.#isDirty ? this.#cuts + 1 : newest;
+    const check = (): void =>
+      this.#assert(
+        this.#lastCut[durability] >= needed,
+        'fsync returns only after its changes are stored',
+      );
+    const committed = this.#commit(durability);
+    if (committed === undefined) check();
+    return committed?.then(check);
   }
 
   #commit(durability: Durability): Promise<void> | undefined {
@@ -388,15 +416,27 @@ export class Committer {
     const useReserve = this.#mayUseReserve;
     const freedBytes = this.#freedBytes;
     this.#freedBytes = undefined;
-    // A timer that runs stays: setting one for each commit costs 20 µs, and too early does no harm.
-    const cut = this.#journal.cut(this.#dirty, checkpoint, this.#full, this.#running?.cut);
+    let cut: Cut;
+    try {
+      this.#invariants.assert(
+        this.#inFlight === 0 || (this.#inFlight === 1 && this.#store.canOverlap === true),
+        'commits overlap only as far as the store orders them',
+      );
+      this.#invariants.assert(this.failure === undefined, 'no commit follows a final failure');
+      // A timer that runs stays: setting one for each commit costs 20 µs, and too early does no harm.
+      cut = this.#journal.cut(this.#dirty, checkpoint, this.#full, this.#running?.cut);
+    } catch (error) {
+      // Half a cut has taken changes that no later commit would have.
+      return Promise.reject(this.#failFinally(error));
+    }
+    const number = ++this.#cuts;
     this.dirtyBytes = 0;
     this.#hasDeferredSync = false;
     this.#lastCutMs = this.#clock.now();
     const done = this.#store
       .commit(cut.operations, durability, useReserve)
       .then(
-        () => this.#succeeded(cut, durability),
+        () => this.#succeeded(cut, number, durability),
         (error: unknown) => {
           if (freedBytes !== undefined) this.#freedBytes = (this.#freedBytes ?? 0) + freedBytes;
           throw this.#failed(cut, error);
@@ -505,7 +545,9 @@ export class Committer {
     this.#parts.cache.remove(page);
   }
 
-  #succeeded(cut: Cut, durability: Durability): void {
+  #succeeded(cut: Cut, number: number, durability: Durability): void {
+    this.#assert(this.#journal.isNext(cut), 'commits complete in order');
+    this.#lastCut.relaxed = this.#lastCut[durability] = number;
     this.#full = false;
     this.#unflushed = durability === 'relaxed';
     for (const page of cut.blocks) this.#blockStored(page);
@@ -540,7 +582,7 @@ export class Committer {
     for (const { page, from, to } of cut.pages) {
       // An image made since then is not what the store has.
       this.#journal.images.release(page);
-      if (!page.dropped) this.pageChanged(page, from, to);
+      if (!page.dropped && to !== 0) this.pageChanged(page, from, to);
     }
     for (const inode of cut.inodes) this.inodeChanged(inode);
     for (const { directory, names } of cut.names) {
@@ -553,6 +595,7 @@ export class Committer {
       this.#dirtyFiles.add(file);
     }
     if (error instanceof CommitError && error.reason === 'full') {
+      this.#assert(this.#isDirtyAgain(cut), 'the changes of a refused commit are dirty again');
       if (!this.#full) this.#options.onfull?.();
       this.#full = true;
       this.#cancelWriteBack?.();
@@ -563,6 +606,30 @@ export class Committer {
         { cause: error },
       );
     }
+    return this.#failFinally(error);
+  }
+
+  #isDirtyAgain({ pages, inodes, names, files }: Cut): boolean {
+    return (
+      pages.every(({ page, to }) => page.dropped || to === 0 || this.#dirtyPages.has(page)) &&
+      inodes.every((inode) => this.#dirtyInodes.has(inode)) &&
+      names.every((each) => each.names.every((name) => each.directory.dirtyNames.has(name))) &&
+      files.every(
+        ({ file, truncatedTo, deleteFrom }) =>
+          this.#dirtyFiles.has(file) &&
+          file.truncatedTo <= truncatedTo &&
+          file.deleteFrom <= deleteFrom,
+      )
+    );
+  }
+
+  /** The callers of a disk expect a {@link DiskError}. */
+  #assert(condition: boolean, invariant: string): void {
+    if (!this.#invariants.holds(condition, invariant))
+      throw this.#failFinally(this.#invariants.broken);
+  }
+
+  #failFinally(error: unknown): DiskError {
     const why =
       error instanceof CommitError && error.reason === 'conflict'
         ? 'another node has taken over the disk'

@@ -1,7 +1,9 @@
+import type { Invariants } from '../../invariant.ts';
 import type { StoreOperation } from '../store/store.ts';
 import type { InodeTable } from '../tree/inode-table.ts';
 import { InodeGroup } from '../tree/inode.ts';
 import { Page } from '../tree/page.ts';
+import { checkCut } from './check-cut.ts';
 import { Cut, type Changes, type Unit } from './cut.ts';
 import { DataWriter } from './data-writer.ts';
 import { PACK_LIMIT, type Codec } from './format.ts';
@@ -56,6 +58,7 @@ export class Journal {
   readonly #data: DataWriter;
   readonly #tree: TreeWriter;
   readonly #limit: number;
+  readonly #invariants: Invariants;
 
   /** What is in the journal only, each with the sequence number it is there since, oldest first. */
   readonly #units: Map<Unit, number>;
@@ -70,7 +73,14 @@ export class Journal {
   readonly #mounts: readonly number[];
 
   /** @param limit - bytes that it holds when checkpoints begin */
-  constructor(codec: Codec, inodes: InodeTable, state: JournalState, limit: number) {
+  constructor(
+    codec: Codec,
+    inodes: InodeTable,
+    state: JournalState,
+    limit: number,
+    invariants: Invariants,
+  ) {
+    this.#invariants = invariants;
     this.images = new PageImages(codec.blockSize);
     this.#codec = codec;
     this.#inodes = inodes;
@@ -164,7 +174,14 @@ export class Journal {
     for (const operation of cut.operations) {
       if (operation.kind !== 'delete') cut.bytes += operation.value.length;
     }
+    this.#checkPosition(cut, behind);
+    checkCut(this.#invariants, cut, changes, this.#codec.blockSize);
     return cut;
+  }
+
+  /** Whether the store may complete this cut next. */
+  isNext({ firstSequence }: Cut): boolean {
+    return firstSequence === (this.#sizes.at(-1)?.sequence ?? 0) + 1;
   }
 
   /** Notes that the store has a cut. */
@@ -188,6 +205,28 @@ export class Journal {
     this.#bytes += cut.journalBytes;
     const needed = this.#sizes.findIndex(({ sequence }) => sequence >= this.#tail);
     for (const { bytes } of this.#sizes.splice(0, needed)) this.#bytes -= bytes;
+  }
+
+  /** Replay stops at a gap, and finds a unit's changes only in the records from its first one on. */
+  #checkPosition(cut: Cut, behind: Cut | undefined): void {
+    const invariants = this.#invariants;
+    invariants.assert(
+      behind === undefined ? this.isNext(cut) : cut.firstSequence === behind.lastSequence + 1,
+      'a commit continues the sequence numbers of the journal',
+    );
+    for (const operation of cut.operations) {
+      if (operation.kind !== 'delete' || operation.table !== 'journal') continue;
+      const [from, to] = [Number(operation.range.from), Number(operation.range.to)];
+      let isUnneeded = behind === undefined && to < cut.firstSequence;
+      this.#units.forEach((sequence, unit) => {
+        if (sequence <= to && !cut.written.has(unit)) isUnneeded = false;
+      });
+      invariants.assert(isUnneeded, 'a checkpoint deletes only records that the tables have');
+      invariants.assert(
+        !this.#mounts.some((fence) => from <= fence && fence <= to),
+        'a checkpoint keeps the mount records',
+      );
+    }
   }
 
   /** What a checkpoint step moves to the tables: the oldest, since only that frees journal records. */

@@ -1,6 +1,7 @@
 import type { Host } from '../../host/host.ts';
 import { randomUint32 } from '../../host/random.ts';
 import { wallClockOf } from '../../host/wall-clock.ts';
+import { Invariants } from '../../invariant.ts';
 import { isFirefox } from '../store/firefox.ts';
 import { Committer } from './committer.ts';
 import { Disk, type DiskOptions } from '../tree/disk.ts';
@@ -124,10 +125,13 @@ export function diskParts(
   blocks: BlockSource = new StoredBlocks(tree.parts),
 ): FileDataParts {
   const { parts, inodes } = tree;
-  const { writeBackMs = 80, readOnly = false } = options;
+  const { writeBackMs = 80, readOnly = false, journalLimit = 1 << 20 } = options;
   const clock = wallClockOf(host);
   const now = (): number => clock.coarse() / 1000;
-  const journal = new Journal(parts.codec, inodes, tree.journal, options.journalLimit ?? 1 << 20);
+  const invariants = new Invariants(host, (cause) =>
+    committer.fail(new DiskError('EIO', `disk "${parts.store.name}": ${cause.message}`, { cause })),
+  );
+  const journal = new Journal(parts.codec, inodes, tree.journal, journalLimit, invariants);
   const load = (units: readonly Unit[]): Promise<unknown> =>
     Promise.all([
       inodes.load(units.filter((unit) => unit instanceof InodeGroup)),
@@ -135,9 +139,9 @@ export function diskParts(
         .filter((unit) => unit instanceof Page)
         .map(({ inode, index }) => blocks.read(inode, index, index + 1)),
     ]);
-  const committer = new Committer(
+  const committer: Committer = new Committer(
     host,
-    { ...parts, inodes, journal, load },
+    { ...parts, inodes, journal, invariants, load },
     {
       durability: options.durability ?? 'strict',
       writeBackMs: Number.isFinite(writeBackMs) ? writeBackMs : undefined,

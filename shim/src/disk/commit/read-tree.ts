@@ -181,6 +181,10 @@ function restorePages(
     }
     for (const [index, { sequence, changes }] of blocks) {
       if (index >= file.storedBlocks) continue;
+      if (file.pages.has(index)) {
+        damage.report(`the journal has the data of file ${ino} twice`);
+        continue;
+      }
       const page = restore(file, index, changes);
       page.journaled = true;
       units.push([page, sequence]);

@@ -3,7 +3,8 @@ import type { StoreRecord } from '../store/store.ts';
 import type { Damage } from '../tree/damage.ts';
 import { ROOT_INO, type Inode } from '../tree/inode.ts';
 import type { Patch } from '../tree/page.ts';
-import { groupIndexOf, type Codec } from './format.ts';
+import { MAX_SEQUENCE } from './bytes.ts';
+import { damaged, groupIndexOf, type Codec } from './format.ts';
 import { decodeJournal, type JournalEntry } from './journal-format.ts';
 
 /** The changes to one unit, and the first journal record that has one of them. */
@@ -45,7 +46,10 @@ export class Replay {
     let previous: number | undefined;
     for (const { key, value } of journal) {
       const sequence = Number(key);
-      const record = damage.tolerate(() => decodeJournal(this.#codec, sequence, value));
+      const record = damage.tolerate(() => {
+        if (sequence !== key || sequence > MAX_SEQUENCE) throw damaged('a key of the journal');
+        return decodeJournal(this.#codec, sequence, value);
+      });
       if (record === undefined) {
         if (!skipDamage) return;
         previous = undefined;

@@ -443,7 +443,7 @@ export class Disk extends FileData {
       if (!full || this.committer.hasChanges) throw error;
     } finally {
       await this.committer.close();
-      await this.store.close(this.#isAbandoned);
+      await this.store.close(this.#isAbandoned || this.committer.isBroken);
     }
   }
 

@@ -1,6 +1,14 @@
 /** Tells damage to a disk's file from what a crash or a copier leaves. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -10,6 +18,7 @@ import { DamagedFile, HEADER_SIZE, newestSlot, slotOffset } from './format.ts';
 import { openRecords } from './open.ts';
 import { compactionSizes, OwnedFile } from './owned-file.ts';
 import { FileReader } from './reader.ts';
+import { FileWriter } from './writer.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'backtab-damage-'));
 after(() => rmSync(directory, { recursive: true }));
@@ -143,4 +152,15 @@ test('a copy whose size is older than its header opens, but a truncated one does
 
   own(live).close();
   assert.throws(() => keysOf(readFileSync(live).subarray(0, size)), DamagedFile);
+});
+
+test('a file whose index has overlapping values is not compacted in place', (t) => {
+  killedAfter((file) => [1, 1, 2].forEach((key) => put(file, key, 5000)));
+  const writer = new FileWriter(testHost, openSync(live, 'r+'), live, 'test');
+  t.after(() => writer.close());
+  const entry = writer.index.get('inodes', 1) ?? assert.fail();
+  writer.index.apply({ ...entry, key: 3, length: 10 });
+  const before = readFileSync(live);
+  assert.throws(() => writer.compactInPlace(), /corrupt/);
+  assert.deepEqual(readFileSync(live), before);
 });

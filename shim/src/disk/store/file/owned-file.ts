@@ -197,6 +197,7 @@ export class OwnedFile {
       if (rewrite !== undefined && writer.isAt(this.#path)) {
         rewrite.finish();
         writer.checkOwned();
+        writer.invariants.assert(rewrite.matches(writer.index), 'a compacted file has all records');
         this.#install(rewrite);
         this.#stuckBytes = 0;
         this.#abandon();

@@ -17,6 +17,20 @@ export interface Relocation {
   readonly end: number;
 }
 
+/** Bytes of a file. */
+type Span = Pick<Entry, 'offset' | 'length'>;
+
+/** Whether no two of the spans share a byte, and all are behind the header and before `end`. */
+export function areDisjoint(spans: readonly Span[], end: number): boolean {
+  let previousEnd = HEADER_SIZE;
+  for (const { offset, length } of spans.toSorted((a, b) => a.offset - b.offset)) {
+    if (length === 0) continue;
+    if (offset < previousEnd) return false;
+    previousEnd = offset + length;
+  }
+  return previousEnd <= end;
+}
+
 /** Plans to move the values of a file into the gaps between earlier ones. */
 export function planRelocation(all: readonly Entry[]): Relocation {
   const entries = all.filter(({ length }) => length !== 0);

@@ -99,6 +99,11 @@ export class Rewrite {
     this.#close();
   }
 
+  /** Whether it has as many records and bytes as that index. */
+  matches({ count, liveBytes }: RecordIndex): boolean {
+    return this.#index.count === count && this.#index.liveBytes === liveBytes;
+  }
+
   /** Gives the finished file the disk's name. The directory is not synced yet. */
   install(): void {
     replaceFile(rewritePathOf(this.#path), this.#path);

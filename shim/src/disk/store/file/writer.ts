@@ -2,6 +2,7 @@ import { closeSync, fdatasyncSync, fstatSync, ftruncateSync, statSync } from 'no
 import { dirname } from 'node:path';
 import type { Host } from '../../../host/host.ts';
 import { randomUint32 } from '../../../host/random.ts';
+import { Invariants } from '../../../invariant.ts';
 import { CommitError, shareToLeave, type Durability, type StoreOperation } from '../store.ts';
 import {
   corrupt,
@@ -22,7 +23,7 @@ import {
 import { grow } from './growth.ts';
 import { fits, freeBytesAt, isNoSpace, readAt, reopenWriteThrough, writeAt } from './io.ts';
 import { FileReader } from './reader.ts';
-import { planRelocation } from './relocate.ts';
+import { areDisjoint, planRelocation } from './relocate.ts';
 
 /**
  * The most bytes that are kept for the commits that free space on a full device. Such a commit also
@@ -46,7 +47,10 @@ const QUICK_REPLAY_CHANGES = 2048;
  * keeps a reserve that is enough to delete data and to compact it when the device is full.
  */
 export class FileWriter extends FileReader {
+  readonly invariants: Invariants;
   readonly #host: Host;
+  /** For assertions: the end of the last frame, as counted from the bytes that were written. */
+  #end = 0;
   /** The size of the file. */
   #size: number;
   /** The newest index frame, which the slot names after the next sync. */
@@ -64,6 +68,7 @@ export class FileWriter extends FileReader {
   constructor(host: Host, fd: number, path: string, owner: string) {
     super(fd);
     this.#host = host;
+    this.invariants = new Invariants(host);
     this.#directory = dirname(path);
     this.#isSpaceLow = freeBytesAt(this.#directory) < LOW_SPACE_BYTES;
     const index = (this.#index = this.start);
@@ -83,6 +88,7 @@ export class FileWriter extends FileReader {
     }
     // An earlier owner that has lost its lock may have committed until it saw that slot.
     this.replay();
+    this.#end = this.tail.offset;
     this.#isSynced = false;
     const { size, nlink } = fstatSync(fd);
     this.#size = size;
@@ -125,6 +131,7 @@ export class FileWriter extends FileReader {
    * @throws CommitError, and the errors of node:fs
    */
   commit(operations: readonly StoreOperation[], durability: Durability, useReserve: boolean): void {
+    this.invariants.throwIfBroken();
     const last = operations.at(-1);
     if (last?.kind === 'add' && this.index.get(last.table, last.key) !== undefined) {
       throw new CommitError('conflict', `the key ${String(last.key)} of "${last.table}" is taken`);
@@ -139,7 +146,14 @@ export class FileWriter extends FileReader {
     const reserve = this.#reserve(shareToLeave(operations, useReserve)) + 2 * indexGrowth;
     const syncs =
       durability === 'strict' || frame.end.offset - this.slot.syncedEnd > UNSYNCED_BYTES;
-    this.#append([head, ...puts.map(({ value }) => value)], reserve, syncs);
+    const pieces = [head, ...puts.map(({ value }) => value)];
+    this.invariants.assert(
+      frame.changes.length === operations.length &&
+        frame.end.offset === endOf(this.tail.offset, pieces),
+      'a frame describes its whole commit',
+    );
+    this.#append(pieces, reserve, syncs);
+    this.invariants.assert(durability === 'relaxed' || this.#isSynced, 'a strict commit is synced');
     this.apply(frame);
     this.checkOwned();
     if (!syncs) return;
@@ -158,6 +172,7 @@ export class FileWriter extends FileReader {
    */
   compactInPlace(): boolean {
     if (this.deadBytes <= this.index.frameBytes) return false;
+    if (!areDisjoint(this.index.all(), this.tail.offset)) throw corrupt();
     const { rounds, end } = planRelocation(this.index.all());
     const [reserve, { frameBytes }] = [this.tail.offset, this.index];
     if (end + frameBytes >= reserve) return false;
@@ -167,6 +182,10 @@ export class FileWriter extends FileReader {
     // alternate between the two halves of the reserve.
     this.#switchToIndex(reserve);
     for (const [round, moves] of rounds.entries()) {
+      this.invariants.assert(
+        areDisjoint([...this.index.all(), ...moves.map(({ to }) => to)], this.#index.offset),
+        'compaction moves values only into unused space',
+      );
       for (const { from, to } of moves) {
         writeAt(this.fd, to.offset, [this.borrowAt(from.offset, from.length)]);
         this.index.apply(to);
@@ -208,7 +227,8 @@ export class FileWriter extends FileReader {
 
   #append(pieces: readonly Uint8Array[], reserve: number, syncs: boolean): void {
     const { offset } = this.tail;
-    const end = pieces.reduce((sum, { length }) => sum + length, offset);
+    this.invariants.assert(offset === this.#end, 'a frame is written directly behind the last one');
+    const end = endOf(offset, pieces);
     const [size, wasSynced] = [this.#size, this.#isSynced];
     const grows = end + reserve > size;
     const writeThrough = syncs && wasSynced && !grows ? this.#writeThrough : undefined;
@@ -221,11 +241,11 @@ export class FileWriter extends FileReader {
       this.#resize(size);
       throw error;
     }
-    if (!syncs) return;
     try {
-      if (writeThrough === undefined) fdatasyncSync(this.fd);
-      else writeAt(writeThrough, offset, pieces);
-      this.#isSynced = true;
+      if (writeThrough !== undefined) writeAt(writeThrough, offset, pieces);
+      else if (syncs) fdatasyncSync(this.fd);
+      this.#isSynced = syncs;
+      this.#end = end;
     } catch (cause) {
       // A lack of space for erasing the frame must not hide that the sync has failed.
       fits(() => writeAt(this.fd, offset, [new Uint8Array(FRAME_PREFIX_SIZE)]));
@@ -240,6 +260,10 @@ export class FileWriter extends FileReader {
   }
 
   #grow(from: number, to: number): void {
+    this.invariants.assert(
+      from >= this.#end && to >= this.#size,
+      'growing the file erases no frame',
+    );
     this.#isSpaceLow = freeBytesAt(this.#directory) < LOW_SPACE_BYTES;
     // Rounding up must not take the space of a frame that is yet to be written.
     this.#size = grow(this.fd, this.#isSpaceLow ? this.#size : from, to);
@@ -252,6 +276,7 @@ export class FileWriter extends FileReader {
   }
 
   #resize(size: number): void {
+    this.invariants.assert(size >= this.#end, 'truncating the file cuts off no frame');
     ftruncateSync(this.fd, size);
     this.#size = size;
   }
@@ -263,6 +288,15 @@ export class FileWriter extends FileReader {
 
   #writeIndex(at: Position, reserve: number): void {
     const frame = encodeIndex(this.#host, this.index.all(), at.seed);
+    if (at !== this.tail) {
+      const span = { offset: at.offset, length: frame.length };
+      this.invariants.assert(
+        (at.offset >= this.#end || at.offset + frame.length <= this.#index.offset) &&
+          areDisjoint([...this.index.all(), span], Infinity),
+        'a new index overwrites neither a value nor the last index',
+      );
+      this.#end = at.offset;
+    }
     this.tail = at;
     this.#append([frame], reserve, false);
     this.#index = at;
@@ -292,12 +326,14 @@ export class FileWriter extends FileReader {
 
   /** Only something written after a sync can tell later damage to its frames from a torn write. */
   #tryReceipt(): void {
+    this.invariants.assert(this.#isSynced, 'a receipt of the file follows a sync');
     const receipt = encodeReceipt(this.slot, this.tail.offset);
     fits(() => writeAt(this.fd, receiptOffset(this.slot.generation), [receipt]));
   }
 
   /** The other slot must be durable, because a power loss can tear this one. */
   #writeSlot(changes: Partial<Slot>): void {
+    this.invariants.assert(this.#isSynced, 'a slot is written only to a synced file');
     const slot = { ...this.slot, ...changes, generation: this.slot.generation + 1 };
     writeAt(this.fd, slotOffset(slot.generation), [encodeSlot(slot)]);
     this.slot = slot;
@@ -308,4 +344,8 @@ export class FileWriter extends FileReader {
     fdatasyncSync(this.fd);
     this.#isSynced = true;
   }
+}
+
+function endOf(offset: number, pieces: readonly Uint8Array[]): number {
+  return pieces.reduce((sum, { length }) => sum + length, offset);
 }

@@ -9,6 +9,8 @@ type Delete = Extract<StoreOperation, { kind: 'delete' }>;
  * that no later deletion covers.
  */
 export class Changes {
+  /** The number of log records that it stands for. */
+  records = 0;
   readonly #tables = new Map<Table, TableChanges>();
 
   constructor(operations: Iterable<StoreOperation> = []) {
@@ -27,6 +29,19 @@ export class Changes {
       if (operation.kind === 'delete') table.delete(operation);
       else table.put(operation.kind === 'put' ? operation : { ...operation, kind: 'put' });
     }
+  }
+
+  /** Adds the transaction of one record. */
+  addRecord(operations: Iterable<StoreOperation>): void {
+    this.add(operations);
+    this.records++;
+  }
+
+  /** The net effect of these transactions and later ones. */
+  followedBy(later: Changes): Changes {
+    const all = new Changes([...this.operations(), ...later.operations()]);
+    all.records = this.records + later.records;
+    return all;
   }
 
   /** Operations with the same effect. */

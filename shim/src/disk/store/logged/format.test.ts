@@ -111,3 +111,10 @@ for (const seed of testSeeds(20)) {
     }
   });
 }
+
+test('a mark with an impossible position is damaged', () => {
+  for (const wrong of [{ offset: HEADER_SIZE - 1 }, { sequence: Number.MAX_SAFE_INTEGER }]) {
+    const bytes = encodeMark({ file: '1-a', ...start, ...wrong });
+    assert.throws(() => decodeMark(bytes), { code: 'EIO', message: /position is damaged/ });
+  }
+});

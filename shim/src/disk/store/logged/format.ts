@@ -1,5 +1,5 @@
 /** The bytes of a write-ahead log and its mark. See docs/internals/write-ahead-log.md. */
-import { ByteReader, ByteWriter } from '../../commit/bytes.ts';
+import { ByteReader, ByteWriter, MAX_SEQUENCE } from '../../commit/bytes.ts';
 import { xxh32 } from '../../commit/checksum.ts';
 import { DiskError } from '../../error.ts';
 import { decodeKey, encodeKey } from '../key-format.ts';
@@ -51,12 +51,14 @@ export function encodeMark({ file, offset, sequence, seed }: Mark): Uint8Array {
 /** @throws DiskError EIO */
 export function decodeMark(bytes: Uint8Array): Mark {
   const reader = checkedMark(bytes);
-  return {
+  const mark = {
     file: reader.string(),
     offset: reader.varint(),
     sequence: reader.varint(),
     seed: reader.uint32(),
   };
+  if (mark.offset < HEADER_SIZE || mark.sequence > MAX_SEQUENCE) throw damagedMark();
+  return mark;
 }
 
 /**
@@ -67,10 +69,7 @@ export function decodeMark(bytes: Uint8Array): Mark {
 export function checkedMark(bytes: Uint8Array): ByteReader {
   const end = bytes.length - 4;
   if (end < 0 || new ByteReader(bytes, end).uint32() !== xxh32(bytes, 0, end, 0)) {
-    throw new DiskError(
-      'EIO',
-      'the write-ahead log position is damaged: restore the disk from a copy',
-    );
+    throw damagedMark();
   }
   return new ByteReader(bytes, 0, end);
 }
@@ -195,6 +194,13 @@ function decodeOperation(reader: ByteReader): StoreOperation {
   const key = decodeKey(reader);
   if (kind === 'delete') return { kind, table, range: { from: key, to: decodeKey(reader) } };
   return { kind, table, key, value: reader.bytes(reader.varint()) };
+}
+
+function damagedMark(): DiskError {
+  return new DiskError(
+    'EIO',
+    'the write-ahead log position is damaged: restore the disk from a copy',
+  );
 }
 
 function damaged(): DiskError {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { testHost } from '../../../host/testing/hosts.ts';
+import { Invariants } from '../../../invariant.ts';
 import { addRecord, deleteBlocks } from '../../testing/records.ts';
 import { DeferredFile } from './deferred-file.ts';
 import { HEADER_SIZE, readLog, readReceipt, RECEIPT_OFFSET, type Position } from './format.ts';
@@ -31,7 +32,8 @@ class MemoryFile implements LogFile {
   close(): void {}
 }
 
-const create = (file: LogFile) => Log.create(testHost, file, '1-a', 'test', MAX_SIZE);
+const invariants = new Invariants(testHost);
+const create = (file: LogFile) => Log.create(testHost, file, '1-a', 'test', MAX_SIZE, invariants);
 
 function newLog(file = new MemoryFile()) {
   const log = create(file) ?? assert.fail();
@@ -92,7 +94,7 @@ test('the next owner of a wrapped log overwrites none of its records, even with 
     log.endDrain(mark);
     const keys = fill(log, 2);
     const extent = { mark, size: file.getSize(), ...readLog(file.bytes, mark) };
-    const next = resumes ? Log.resume(file, extent, MAX_SIZE) : log;
+    const next = resumes ? Log.resume(file, extent, MAX_SIZE, invariants) : log;
     // It ends so near the tail that zeros ahead of the next record would reach that.
     const large = addRecord(99, mark.offset - log.head.offset - 100);
     const options = { flush: true, useReserve: true };

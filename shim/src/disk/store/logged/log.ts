@@ -1,5 +1,6 @@
 import type { Host } from '../../../host/host.ts';
 import { randomUint32 } from '../../../host/random.ts';
+import type { Invariants } from '../../../invariant.ts';
 import { ByteWriter } from '../../commit/bytes.ts';
 import { shareToLeave, type StoreOperation } from '../store.ts';
 import {
@@ -48,6 +49,7 @@ export interface Cursor extends Mark {
 export class Log {
   readonly #file: LogFile;
   readonly #maxSize: number;
+  readonly #invariants: Invariants;
   readonly #writer = new ByteWriter();
   #tail: Cursor;
   #head: Cursor;
@@ -61,8 +63,16 @@ export class Log {
   #hasFailed = false;
   /** The file has grown large since it was last cut back. */
   #isLarge = false;
+  #isFlushed = true;
 
-  private constructor(file: LogFile, maxSize: number, tail: Cursor, head: Cursor) {
+  private constructor(
+    file: LogFile,
+    maxSize: number,
+    invariants: Invariants,
+    tail: Cursor,
+    head: Cursor,
+  ) {
+    this.#invariants = invariants;
     this.#file = file;
     this.#maxSize = maxSize;
     this.#tail = tail;
@@ -81,9 +91,10 @@ export class Log {
     name: string,
     disk: string,
     maxSize: number,
+    invariants: Invariants,
   ): Log | undefined {
     const start = startOf(host, name, 0);
-    const log = new Log(file, maxSize, start, start);
+    const log = new Log(file, maxSize, invariants, start, start);
     const header = encodeHeader(disk);
     try {
       if (file.write(header, { at: 0 }) !== header.length) return undefined;
@@ -96,10 +107,15 @@ export class Log {
   }
 
   /** Continues an earlier owner's log. */
-  static resume(file: LogFile, extent: NonNullable<Backlog['extent']>, maxSize: number): Log {
+  static resume(
+    file: LogFile,
+    extent: NonNullable<Backlog['extent']>,
+    maxSize: number,
+    invariants: Invariants,
+  ): Log {
     const { mark, end, isWrapped } = extent;
     const head = { ...mark, ...end, lap: isWrapped ? 1 : 0 };
-    const log = new Log(file, maxSize, { ...mark, lap: 0 }, head);
+    const log = new Log(file, maxSize, invariants, { ...mark, lap: 0 }, head);
     log.#written = log.#size;
     return log;
   }
@@ -107,6 +123,16 @@ export class Log {
   /** Where the next record goes. */
   get head(): Cursor {
     return this.#head;
+  }
+
+  /** The number of records that the store's mark has not passed. */
+  get records(): number {
+    return this.#head.sequence - this.#tail.sequence;
+  }
+
+  /** Whether the last record survives a power loss. */
+  get isFlushed(): boolean {
+    return this.#isFlushed;
   }
 
   /** Whether a drain has to start now, so that appends need not wait for it. */
@@ -159,12 +185,18 @@ export class Log {
     if (at === undefined) return false;
     const { file, offset, sequence, lap } = this.#head;
     const nextLap = at === offset ? lap : lap + 1;
+    this.#invariants.assert(
+      at === offset || (at === HEADER_SIZE && !this.#hasFailed),
+      'a log record goes where recovery looks for it',
+    );
+    this.#assertFree(nextLap, at, at + length);
     try {
       this.#hasFailed = true;
       this.#head = { file, offset: at, sequence, seed: this.#head.seed, lap: nextLap };
       this.#writeZerosAhead(at + length, length);
+      this.#isFlushed = false;
       if (this.#file.write(writer.view().subarray(0, length), { at }) !== length) return false;
-      if (flush) this.#file.flush();
+      if (flush) this.#flush();
     } catch {
       return false;
     }
@@ -179,6 +211,7 @@ export class Log {
   rewind(): void {
     // Until the next drain has ended, only what is before the tail can take a removal.
     if (this.#tail.offset - HEADER_SIZE < this.#reserveBytes) return;
+    if (!this.#invariants.holds(this.records === 0, 'only an empty log is rewound')) return;
     this.#head = { ...this.#head, offset: HEADER_SIZE, lap: this.#tail.lap + 1 };
   }
 
@@ -191,6 +224,10 @@ export class Log {
 
   /** Frees the records before a cursor, which the store's mark durably refers to. */
   endDrain(cursor: Cursor): void {
+    this.#invariants.assert(
+      this.#tail.sequence <= cursor.sequence && cursor.sequence <= this.#head.sequence,
+      'the tail of the log moves toward its head',
+    );
     this.#tail = cursor;
     const isQuiet = this.#lastDrain + this.#undrained < shares.lap * this.#maxSize;
     const size = this.#inSteps(this.#head.offset + this.#reserveBytes);
@@ -228,8 +265,25 @@ export class Log {
     freeFile(this.#file);
   }
 
+  #flush(): void {
+    this.#file.flush();
+    this.#isFlushed = true;
+  }
+
+  /** Asserts that bytes which are written in that lap replace neither the header nor a record. */
+  #assertFree(lap: number, from: number, to: number): void {
+    const [head, tail] = [this.#head, this.#tail];
+    const isBehindHead = from >= (lap === head.lap ? head.offset : HEADER_SIZE);
+    const isBeforeTail = lap === tail.lap || (lap === tail.lap + 1 && to <= tail.offset);
+    this.#invariants.assert(
+      isBehindHead && isBeforeTail,
+      'the log overwrites no record that the store lacks',
+    );
+  }
+
   /** Only something written after the flush can tell later damage to a record from a torn write. */
   #writeReceipt(): void {
+    this.#invariants.assert(this.#isFlushed, 'a receipt of the log follows a flush');
     try {
       this.#file.write(encodeReceipt(this.#head.sequence), { at: RECEIPT_OFFSET });
     } catch {
@@ -264,6 +318,10 @@ export class Log {
   }
 
   #resize(size: number): boolean {
+    this.#invariants.assert(
+      size >= this.#size || (!this.#isWrapped && size >= this.#head.offset),
+      'shrinking the log cuts off no record',
+    );
     try {
       this.#file.truncate(size);
       // Some browsers report a lack of space only this way.
@@ -283,6 +341,7 @@ export class Log {
     if (end <= this.#written) return;
     const most = shares.zeros * this.#maxSize;
     const count = length < most / 8 ? Math.min(most, this.#size - end) : 0;
+    this.#assertFree(this.#head.lap, end, end + count);
     if (count > 0) this.#file.write(new Uint8Array(count), { at: end });
     this.#written = end + count;
   }

@@ -1,5 +1,6 @@
 import { type Cancel, sleep, within } from '../../../host/clock.ts';
 import type { Host } from '../../../host/host.ts';
+import { Invariants } from '../../../invariant.ts';
 import { DiskError } from '../../error.ts';
 import { copyOperations } from '../memory.ts';
 import {
@@ -72,6 +73,7 @@ export class LoggedStore implements NamedStore {
   readonly #store: NamedStore;
   readonly #place: LogPlace;
   readonly #options: LoggedStoreOptions;
+  readonly #invariants: Invariants;
   /** Whether the store has a journal record of this owner. */
   #hasMounted = false;
   /** The file that will be the log, and the work of getting it and tidying the pool. */
@@ -116,12 +118,16 @@ export class LoggedStore implements NamedStore {
     this.#store = store;
     this.#place = place;
     this.#options = options;
+    this.#invariants = new Invariants(host, (cause) =>
+      this.#lose(new DiskError('EIO', `disk "${this.name}": ${cause.message}`, { cause })),
+    );
     store.onlost = (error) => this.#lose(error);
   }
 
   async open(signal?: AbortSignal): Promise<void> {
     await this.#store.open(signal);
     this.#isClosed = false;
+    this.#pending = new Changes();
     try {
       await this.#recover();
     } catch (error) {
@@ -156,6 +162,7 @@ export class LoggedStore implements NamedStore {
     useReserve = false,
   ): Promise<void> {
     checkAdds(operations);
+    this.#invariants.throwIfBroken();
     if (useReserve) return this.#commitRemoval(copyOperations(operations), durability);
     await this.#commit(operations, durability, false);
     this.#keepReserve(operations);
@@ -212,6 +219,8 @@ export class LoggedStore implements NamedStore {
     if (found === undefined) return false;
     const { mark, backlog } = found;
     this.#pending = new Changes(backlog.operations);
+    if (backlog.extent)
+      this.#pending.records = backlog.extent.end.sequence - backlog.extent.mark.sequence;
     if (backlog.damage !== undefined) {
       if ((this.#options.salvage ?? false) === false) throw damagedLog(this.name, backlog.damage);
       this.damage = backlog.damage;
@@ -224,12 +233,16 @@ export class LoggedStore implements NamedStore {
     if (file === undefined) {
       if (backlog.extent === undefined) return true;
       const deferred = new DeferredFile(backlog.extent.size);
-      this.#deferred = { file: deferred, log: Log.resume(deferred, backlog.extent, this.#maxSize) };
+      this.#deferred = {
+        file: deferred,
+        log: Log.resume(deferred, backlog.extent, this.#maxSize, this.#invariants),
+      };
       return true;
     }
     try {
       file.flush();
-      if (backlog.extent !== undefined) this.#use(Log.resume(file, backlog.extent, this.#maxSize));
+      if (backlog.extent !== undefined)
+        this.#use(Log.resume(file, backlog.extent, this.#maxSize, this.#invariants));
     } finally {
       if (this.#log === undefined) file.close();
     }
@@ -245,7 +258,7 @@ export class LoggedStore implements NamedStore {
     if (await this.#recover()) {
       throw new CommitError('conflict', 'an earlier owner has started a write-ahead log');
     }
-    await this.#store.commit(operations, durability);
+    await this.#bypassLog(operations, durability);
     this.#hasMounted = operations.at(-1)?.table === 'journal';
     if (this.#hasMounted) this.#prepareLog();
   }
@@ -274,11 +287,13 @@ export class LoggedStore implements NamedStore {
   async #begin(operations: readonly StoreOperation[]): Promise<void> {
     await this.#taking;
     const free = this.#settledFile;
-    const log = free && Log.create(this.#host, free.file, free.name, this.name, this.#maxSize);
+    const log =
+      free &&
+      Log.create(this.#host, free.file, free.name, this.name, this.#maxSize, this.#invariants);
     if (log !== undefined) {
       this.#free = undefined;
       try {
-        if (await fits(this.#store.commit([putMark(log.head), ...operations], 'strict'))) {
+        if (await fits(this.#bypassLog([putMark(log.head), ...operations], 'strict'))) {
           this.#use(log);
           return;
         }
@@ -291,7 +306,7 @@ export class LoggedStore implements NamedStore {
     }
     // The commit may fit without the log.
     free?.file.truncate(0);
-    await this.#store.commit(operations, 'strict');
+    await this.#bypassLog(operations, 'strict');
   }
 
   #use(log: Log): void {
@@ -320,6 +335,14 @@ export class LoggedStore implements NamedStore {
     const hasFile = this.#taking !== undefined || this.#settledFile !== undefined;
     // A new log would take the space that was just released.
     if (isFence && hasFile && !useReserve) return this.#begin(copyOperations(operations));
+    return this.#bypassLog(operations, durability);
+  }
+
+  #bypassLog(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
+    this.#invariants.assert(
+      !this.#isMarked && this.#pending.isEmpty && this.#drain === undefined,
+      'no commit overtakes those in the log',
+    );
     return this.#store.commit(operations, durability);
   }
 
@@ -368,7 +391,11 @@ export class LoggedStore implements NamedStore {
       this.#gate = undefined;
       if (this.#isStuck && !useReserve) return false;
       if (!isWritten && this.#log?.append(operations, { flush, useReserve }) !== true) return false;
-      this.#pending.add(operations);
+      this.#invariants.assert(
+        durability === 'relaxed' || isWritten || this.#log?.isFlushed === true,
+        'a strict commit is flushed to the log',
+      );
+      this.#pending.addRecord(operations);
       this.#scheduleDrain();
       if (this.#drain !== undefined) this.#appendedMs = this.#host.now();
       return true;
@@ -416,7 +443,7 @@ export class LoggedStore implements NamedStore {
 
   /** The log, if a drain can start and has something to do. */
   get #drainableLog(): Log | undefined {
-    if (this.#drain !== undefined || this.#isStuck) return undefined;
+    if (this.#drain !== undefined || this.#isStuck || this.#invariants.broken) return undefined;
     return !this.#pending.isEmpty || this.#log?.canShrink === true ? this.#log : undefined;
   }
 
@@ -475,6 +502,13 @@ export class LoggedStore implements NamedStore {
   /** Commits what is pending to the store, followed by `operations`. No other drain is in flight. */
   #transfer(operations: readonly StoreOperation[], onstored: () => void): Promise<void> {
     const pending = this.#pending;
+    const invariants = this.#invariants;
+    invariants.holds(this.#drain === undefined, 'one drain is in flight at a time');
+    invariants.holds(
+      this.#log === undefined || this.#log.records === pending.records,
+      'a drain has each record that its mark passes',
+    );
+    if (invariants.broken) return Promise.reject(invariants.broken);
     this.#draining = new Changes([...pending.operations(), ...operations]);
     this.#pending = new Changes();
     const all = fenced(this.#draining.operations());
@@ -494,7 +528,7 @@ export class LoggedStore implements NamedStore {
         },
         (error: unknown) => {
           this.#isStuck = true;
-          this.#pending = new Changes([...pending.operations(), ...this.#pending.operations()]);
+          this.#pending = pending.followedBy(this.#pending);
           throw error;
         },
       )
@@ -512,6 +546,10 @@ export class LoggedStore implements NamedStore {
    * to the deletions, and replaying it only deletes again.
    */
   async #makeRoom(): Promise<void> {
+    this.#invariants.assert(
+      this.#log?.isFlushed !== false,
+      'deletions go ahead only of a flushed log',
+    );
     const deletes = this.#pending.operations().filter(({ kind }) => kind === 'delete');
     // IndexedDB takes no empty transactions.
     if (deletes.length === 0 || !(await fits(this.#store.commit(deletes, 'strict')))) return;
