@@ -122,6 +122,12 @@ suite('Frames from another script of the origin', { timeout }, () => {
             const channels = [...control, ...attacked];
             const channel = channels[Math.floor(random() * channels.length)];
             channel?.post(anyFrame(random, known));
+            // The attacked connection is in use, so that forged and replayed frames meet any state.
+            for (const { connection } of [target, targetFar]) {
+              if (connection.failed.ready()) continue;
+              if (!connection.isSendShut) connection.send(bytesOf('in use'));
+              connection.receive(new Uint8Array(4));
+            }
             if (round % 25 === 0) {
               const text = `round ${round}`;
               await sendAll(bystander, bytesOf(text));

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { testHost } from '../../host/testing/hosts.ts';
-import { MAX_WINDOW, WIDE_WINDOW } from '../frame.ts';
+import { testSeeds } from '../../host/testing/seeds.ts';
+import { NetError } from '../errors.ts';
+import { seededRandom } from '../testing/random.ts';
+import { MAX_SEGMENT, MAX_WINDOW, WIDE_WINDOW } from '../frame.ts';
 import type { Outbox } from '../carrier/outbox.ts';
 import { Connection, type ConnectionOwner, type Wire } from './connection.ts';
-import { defaultTcpOptions, firstWindow } from './options.ts';
+import { clamp, defaultTcpOptions, firstWindow, limits } from './options.ts';
 import { at, bytesOf, netError, textOf, turns } from '../testing/sockets.ts';
 
 /** Writes down what a connection sends. */
@@ -105,6 +108,76 @@ suite('A TCP connection', () => {
     connection.onAck(5, 100, false);
     assert.deepEqual(wire.sent.slice(2), ['data 5 6', 'fin 6']);
   });
+
+  test('sends a large write behind the small ones that wait', async () => {
+    const { connection, wire } = end(100, MAX_WINDOW);
+    for (const text of ['one', 'two', 'x'.repeat(MAX_SEGMENT / 2)]) connection.send(bytesOf(text));
+    await turns(1);
+    assert.match(wire.sent[1] ?? '', /^data 3 twox/);
+  });
+
+  test('has a window of whole bytes', () => {
+    assert.equal(clamp(100.5, limits.bufferSize), 100);
+  });
+
+  test('may be closed from within a send', () => {
+    const { connection, wire } = end(100, 4);
+    wire.data = () => {
+      connection.close();
+      connection.abandon();
+    };
+    connection.send(bytesOf('123456'));
+    assert.deepEqual(wire.sent, ['fin 4', 'close']);
+  });
+
+  test('sends no FIN after a reset has dropped its last bytes', () => {
+    const { connection, wire } = end(100, 0);
+    connection.send(bytesOf('123456'));
+    connection.shutdownSend();
+    wire.data = () => connection.onReset();
+    connection.onAck(0, 4, false);
+    assert.deepEqual(wire.sent, ['close']);
+  });
+
+  // Random numbers would hardly pass the first check of a frame, so these are near the true ones.
+  for (const seed of testSeeds(5)) {
+    test(`keeps its invariants under any calls and frames (BACKTAB_SEED=${seed})`, async () => {
+      const random = seededRandom(seed);
+      const below = (limit: number): number => Math.floor(random() * limit);
+      const near = (count: number): number => Math.max(0, count + (below(8) ? 0 : below(9) - 4));
+      const some = (): Uint8Array => new Uint8Array(below(60));
+      for (let round = 0; round < 300; round++) {
+        const { connection: it } = end(1 + below(200), below(100));
+        const common = [
+          () => it.send(some()),
+          () => it.available() > 0 && it.receive(some()),
+          () => it.onData(near(it.counts.received), some(), true),
+          () => it.onAck(near(it.counts.sent), it.counts.sent + below(100), below(4) === 0),
+          () => it.onAck(below(it.counts.sent), it.counts.sent + below(100), false),
+          () => it.onPing(below(2) === 0),
+          () => it.tick(),
+          () => Promise.resolve(),
+        ];
+        const rare = [
+          () => it.onFin(near(it.counts.received)),
+          () => it.shutdownSend(),
+          () => it.shutdownReceive(),
+          () => it.refuseMore(),
+          () => it.close(),
+          () => it.onReset(),
+          () => ((it.options.receiveBufferSize = 1 + below(300)), it.receiveBufferChanged()),
+        ];
+        for (let step = 0; step < 60; step++) {
+          const actions = below(12) === 0 ? rare : common;
+          try {
+            await actions[below(actions.length)]?.();
+          } catch (error) {
+            assert(error instanceof NetError && error.code !== 'ENETDOWN', String(error));
+          }
+        }
+      }
+    });
+  }
 
   test('allows more when a quarter of the buffer has been read', () => {
     const { connection, wire } = end(100);

@@ -1,4 +1,5 @@
 import type { Host } from '../../host/host.ts';
+import { Invariants } from '../../invariant.ts';
 import type { SocketAddress } from '../address.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { NetError, type NetErrno } from '../errors.ts';
@@ -41,6 +42,8 @@ const UNREAD_TICKS = 60;
 /** What a connection tells the stack it belongs to. */
 export interface ConnectionOwner {
   readonly host: Host;
+  /** Those of the stack. A connection without one has its own. */
+  readonly invariants?: Invariants;
   /** The connection is over on both ends; nothing of it is left to do. */
   ended(connection: Connection): void;
   /** The peer took something, or the connection ended. */
@@ -75,6 +78,7 @@ export class Connection {
   ontick: (() => void) | undefined;
 
   readonly #owner: ConnectionOwner;
+  readonly #invariants: Invariants;
   readonly #options: TcpOptions;
   readonly #atTurnEnd: (callback: () => void) => void;
   #wire: Wire | undefined;
@@ -91,6 +95,8 @@ export class Connection {
   /** Received bytes that are not the program's to read any more. */
   #consumed = 0;
   #receiveLimit: number;
+  /** For assertions: the limit that the peer was last told. */
+  #toldLimit: number;
   /** How far ahead of what has arrived the peer takes limits. */
   #mostAhead = MAX_WINDOW;
   #finReceived = false;
@@ -99,6 +105,8 @@ export class Connection {
 
   readonly #outbox: Outbox;
   readonly #outboxChanged = new Signal();
+  /** For assertions: the bytes that {@link send} has taken. */
+  #written = 0;
   #sent = 0;
   #sendLimit: number;
   /** Whether the peer has been told that this end takes wide limits. */
@@ -136,12 +144,13 @@ export class Connection {
     sendLimit: number,
   ) {
     this.#owner = owner;
+    this.#invariants = owner.invariants ?? new Invariants(owner.host, () => this.abandon());
     this.#outbox = new Outbox(owner.host);
     this.#atTurnEnd = turnEndOf(owner.host);
     this.local = local;
     this.remote = remote;
     this.#options = options;
-    this.#receiveLimit = receiveLimit;
+    this.#receiveLimit = this.#toldLimit = receiveLimit;
     this.#sendLimit = sendLimit;
     this.readable = condition(
       () =>
@@ -187,6 +196,7 @@ export class Connection {
    * @throws NetError ECONNRESET or ETIMEDOUT once everything that arrived before has been read
    */
   available(): number {
+    if (this.#invariants.broken) throw this.#failure('ENETDOWN');
     if (this.#inbox.length > 0) return this.#inbox.length;
     if (this.#finReceived || this.#receiveShut) return -1;
     if (this.#error !== undefined) throw this.#failure(this.#error);
@@ -228,6 +238,7 @@ export class Connection {
   send(bytes: Uint8Array): void {
     this.sendable();
     if (bytes.length === 0) return;
+    const position = this.#written;
     const wire = this.#wire;
     if (this.#outbox.length === 0 && this.#acknowledged === this.#sent) this.#settle();
     const worthIt =
@@ -244,11 +255,15 @@ export class Connection {
         const length = Math.min(MAX_SEGMENT, end - start);
         const part = length === bytes.length ? bytes : bytes.subarray(start, start + length);
         const offset = this.#sent;
+        if (!this.#maySend(position + start, part.length)) break;
         this.#sent += part.length;
         start += part.length;
+        // The simulator may end the node within this call, which closes the stream at this byte.
+        this.#written = position + start;
         wire.data(offset, part);
       }
     }
+    this.#written = position + bytes.length;
     if (start < bytes.length && this.#error === undefined) {
       this.#outbox.push(bytes.subarray(start));
       if (wire?.immediate === true || this.#outbox.length >= MAX_SEGMENT) this.#pump();
@@ -348,10 +363,15 @@ export class Connection {
     this.#received += bytes.length;
     // Nobody reads it, and nobody will answer.
     if (this.#closed || this.#refusesMore || (this.#receiveShut && this.#sendShut)) {
+      this.#consumed += bytes.length;
       this.reset('ECONNRESET');
     } else if (this.#receiveShut) {
       this.#consume(bytes.length);
     } else {
+      const isNext = offset === this.#consumed + this.#inbox.length && !this.#finReceived;
+      const isAllowed = offset + bytes.length <= this.#toldLimit;
+      if (!this.#invariants.holds(isNext && isAllowed, 'TCP delivers in order, within its window'))
+        return;
       this.#inbox.push(bytes, owned);
       this.#inboxChanged.fire();
     }
@@ -375,6 +395,10 @@ export class Connection {
     this.#acknowledged = Math.max(this.#acknowledged, received);
     this.#sendLimit = limit;
     if (fin) this.#finAcknowledged = true;
+    const isPossible = this.#finAcknowledged
+      ? this.#finSent && this.#acknowledged === this.#written
+      : this.#acknowledged <= this.#sent;
+    if (!this.#invariants.holds(isPossible, 'TCP counts only sent bytes as acknowledged')) return;
     this.#pump();
     if (this.#room() > 0) this.#outboxChanged.fire();
     this.#owner.progressed();
@@ -390,8 +414,10 @@ export class Connection {
       this.reset('ECONNRESET');
       return;
     }
+    const isWhole = offset === this.#consumed + this.#inbox.length;
+    if (!this.#invariants.holds(isWhole, 'a TCP stream ends after all of its bytes')) return;
     this.#finReceived = true;
-    this.#wire?.ack(this.#received, this.#receiveLimit, true);
+    this.#acknowledge(true);
     this.#inboxChanged.fire();
     this.#endIfDone();
   }
@@ -416,7 +442,7 @@ export class Connection {
       this.#mostAhead = WIDE_WINDOW;
       this.#receiveLimit = Math.max(this.#receiveLimit, this.#nextLimit());
     }
-    this.#wire?.ack(this.#received, this.#receiveLimit, this.#finReceived);
+    this.#acknowledge(this.#finReceived);
   }
 
   /**
@@ -504,8 +530,23 @@ export class Connection {
   #settle(): void {
     const wire = this.#wire;
     if (wire?.settled === undefined) return;
+    const isIdle = this.#acknowledged === this.#sent && this.#outbox.length === 0;
+    if (!this.#invariants.holds(isIdle, 'TCP changes channels only with nothing in flight')) return;
     wire.settled();
     this.#outbox.headroom = wire.headroom ?? 0;
+  }
+
+  /** The assertions before a segment, whose first byte has this position in the program's stream. */
+  #maySend(position: number, length: number): boolean {
+    const invariants = this.#invariants;
+    return (
+      invariants.holds(position === this.#sent, 'TCP sends each byte once and in order') &&
+      invariants.holds(!this.#finSent, 'TCP sends no data after FIN') &&
+      invariants.holds(
+        length <= MAX_SEGMENT && position + length <= this.#sendLimit,
+        "a TCP segment fits into a frame and the peer's window",
+      )
+    );
   }
 
   /** Sends what the peer allows, and the end of the stream when that is due. */
@@ -515,6 +556,7 @@ export class Connection {
     for (;;) {
       const length = Math.min(this.#outbox.next, this.#credit());
       if (length <= 0) break;
+      if (!this.#maySend(this.#written - this.#outbox.length, length)) return;
       const offset = this.#sent;
       this.#sent += length;
       wire.dataFrom(offset, this.#outbox, length);
@@ -525,7 +567,14 @@ export class Connection {
       this.#saidWide = true;
       wire.ping(true);
     }
-    if (this.#sendShut && !this.#finSent && this.#outbox.length === 0) {
+    // A reset within the loop has emptied the outbox.
+    if (
+      this.#sendShut &&
+      !this.#finSent &&
+      this.#outbox.length === 0 &&
+      this.#error === undefined
+    ) {
+      if (!this.#invariants.holds(this.#sent === this.#written, 'FIN follows all data')) return;
       this.#finSent = true;
       wire.fin(this.#sent);
     }
@@ -534,7 +583,10 @@ export class Connection {
   /** The program is done with `count` received bytes. Does nothing after sending the new limit. */
   #consume(count: number): void {
     this.#consumed += count;
-    if (this.#ended || this.#finReceived) return;
+    if (this.#ended) return;
+    const isCounted = this.#consumed + this.#inbox.length === this.#received;
+    if (!this.#invariants.holds(isCounted, 'each received byte is read once') || this.#finReceived)
+      return;
     this.#advertise(Math.max(1, this.#options.receiveBufferSize >> 2));
   }
 
@@ -547,7 +599,17 @@ export class Connection {
     const limit = this.#nextLimit();
     if (limit - this.#receiveLimit < least) return;
     this.#receiveLimit = limit;
-    this.#wire?.ack(this.#received, limit, false);
+    this.#acknowledge(false);
+  }
+
+  #acknowledge(fin: boolean): void {
+    const limit = this.#receiveLimit;
+    const isValid =
+      limit >= this.#toldLimit && limit >= this.#received && limit <= this.#received + WIDE_WINDOW;
+    if (!this.#invariants.holds(isValid, 'the TCP window neither shrinks nor exceeds its bound'))
+      return;
+    this.#toldLimit = limit;
+    this.#wire?.ack(this.#received, limit, fin);
   }
 
   #endIfDone(): void {
@@ -575,6 +637,8 @@ export class Connection {
   }
 
   #failure(code: NetErrno): NetError {
+    const { broken } = this.#invariants;
+    if (broken) return new NetError('ENETDOWN', broken.message);
     const what =
       code === 'EPIPE'
         ? 'sending was shut down'

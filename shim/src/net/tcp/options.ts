@@ -53,7 +53,7 @@ export const limits = {
   bufferSize: [1, MAX_WINDOW],
 } as const;
 
-/** `value`, or the nearest value of the range. */
+/** The integer part of `value`, or the nearest value of the range. */
 export function clamp(value: number, [least, most]: readonly [number, number]): number {
-  return Math.min(Math.max(value, least), most);
+  return Math.min(Math.max(Math.trunc(value), least), most);
 }

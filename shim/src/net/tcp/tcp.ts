@@ -1,5 +1,6 @@
 import type { Host } from '../../host/host.ts';
 import { randomId } from '../../host/random.ts';
+import { Invariants } from '../../invariant.ts';
 import {
   formatSocketAddress,
   hostAddress,
@@ -95,6 +96,7 @@ export interface TcpUsage {
 /** TCP in one node: its sockets, their ports, and the connections that outlive them. */
 export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   readonly host: Host;
+  readonly invariants: Invariants;
   /** Fires when a peer took something or a connection ended. */
   readonly progress = new Signal();
   readonly clients = new Clients();
@@ -128,7 +130,9 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     loopback: LoopbackServers,
     clusterSite: ClusterSite | undefined,
     nameServer: () => NameServer | undefined,
+    kill: () => void,
   ) {
+    this.invariants = new Invariants(host, kill);
     this.#nameServer = nameServer;
     this.#exposesLoopback = loopback.areExposed;
     this.#clusterSite = clusterSite;
@@ -427,6 +431,8 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
   }
 
   #admit(uplink: Uplink, listener: TcpSocket, syn: Syn): void {
+    const isNew = !this.#accepted.has(syn.token) && !this.#past.has(syn.token);
+    if (!this.invariants.holds(isNew, 'a repeated SYN makes no second connection')) return;
     const options = { ...listener.options };
     const window = firstWindow(options);
     const connection = new Connection(
@@ -440,7 +446,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     const wire = this.#answerWire(uplink, syn);
     const { id } = uplink.directory.node;
     const route = { node: id, source: syn.destination, destination: syn.source };
-    wire.join(uplink.connections.trunkTo(syn.node, route));
+    wire.join(uplink.connections.trunkTo(syn.node, route, this.invariants));
     wire.connect(connection);
     const answer = (): void => wire.accept(id, window);
     this.#accepted.set(syn.token, { syn, wire, answer });
@@ -551,7 +557,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
       } else if (frame?.type === 'accept') {
         handshake.end();
         connection = new Connection(this, local, remote, socket.options, window, frame.window);
-        wire.join(uplink.connections.trunkTo(frame.node, route));
+        wire.join(uplink.connections.trunkTo(frame.node, route, this.invariants));
         wire.connect(connection);
         this.#connections.set(connection, { peer: frame.node, token });
         this.clients.noteOutgoing();

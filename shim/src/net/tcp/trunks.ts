@@ -1,5 +1,6 @@
 import type { Host } from '../../host/host.ts';
 import { timeSliceOf } from '../../host/time-slice.ts';
+import type { Invariants } from '../../invariant.ts';
 import type { Carrier, Channel } from '../carrier/carrier.ts';
 import type { Counters } from '../counters.ts';
 import { connectionChannel, type Directory, trunkChannel } from '../directory/directory.ts';
@@ -83,11 +84,12 @@ export class ConnectionChannels {
    *
    * @param route - of the connection, from here
    */
-  trunkTo(node: string, route: Route): Trunk {
+  trunkTo(node: string, route: Route, invariants: Invariants): Trunk {
     let trunk = this.#trunks.get(node);
     if (trunk === undefined) {
       const name = trunkChannel(this.#directory.network, this.#directory.node.id, node);
       trunk = new Trunk(this.#host, this.#carrier, name, node, route, {
+        invariants,
         deliver: (view, tokenAt, at, length) => {
           const receiver = this.#receivers.find(view, tokenAt);
           receiver?.receive(readConnectionFrame(view, receiver.from, at, length));
@@ -165,6 +167,7 @@ export class ConnectionChannel implements Channel {
 
 /** What a trunk tells those whose frames it carries. */
 interface TrunkOwner {
+  readonly invariants: Invariants;
   readonly deliver: BundledFrame;
   /** Something else than frames has arrived. */
   violated(): void;
@@ -249,6 +252,7 @@ export class Trunk implements Dependent {
     if (this.#closed) return;
     this.#pacer.count();
     this.#flush();
+    if (!this.#owner.invariants.holds(this.#length === 0, 'no frame overtakes its bundle')) return;
     this.#channel.post(frame);
   }
 
@@ -278,6 +282,10 @@ export class Trunk implements Dependent {
 
   #flush(): void {
     if (this.#length === 0 || this.#bundle === undefined) return;
+    if (!this.#owner.invariants.holds(this.#length <= MAX_BUNDLE, 'a bundle fits its buffer')) {
+      this.#length = 0;
+      return;
+    }
     const posted = new Uint8Array(this.headroom + this.#length);
     posted.set(this.#bundle.bytes.subarray(0, this.#length), this.headroom);
     this.#channel.post(posted.buffer);
