@@ -14,7 +14,7 @@ export interface Counters {
   handshakesRefused: number;
   /** Handshakes that were retransmitted because no answer arrived. */
   handshakesRepeated: number;
-  /** Datagrams that found a full receive buffer. */
+  /** Datagrams that found a full receive buffer, or were not sent because their receiver is behind. */
   datagramsDropped: number;
 }
 

@@ -14,6 +14,10 @@
  *
  * and TRUNK, on a trunk: the sender listens there.
  *
+ * The frames of a flow of datagrams, PROBE, TAKEN and SWITCH, go on with
+ *
+ *   4 sender's node id (16) · 20 count of bytes (u64)
+ *
  * Frames on a connection's own channel:
  *
  *   ACCEPT  4 node id (16) · 20 window (u32)
@@ -47,6 +51,9 @@ const SYN = 1;
 const DATAGRAM = 2;
 const UNREACHABLE = 3;
 const TRUNK = 4;
+const PROBE = 5;
+const TAKEN = 6;
+const SWITCH = 7;
 const ACCEPT = 16;
 const DATA = 17;
 const ACK = 18;
@@ -61,6 +68,7 @@ const FROM_SERVER = 1;
 const MARK = 2;
 
 const CONTROL_HEADER = 60;
+const FLOW_FRAME = 28;
 /** What comes before the bytes of a DATA frame. */
 export const DATA_HEADER = 12;
 /** Before each frame of a bundle. */
@@ -104,6 +112,18 @@ export type NodeFrame =
 /** The same, or the frame that opens a trunk. */
 export type ControlFrame = NodeFrame | (Route & { readonly type: 'trunk' });
 
+const flowCodes = { probe: PROBE, taken: TAKEN, switch: SWITCH } as const;
+const flowTypes = ['probe', 'taken', 'switch'] as const;
+
+/** A frame that limits the datagrams in flight between two nodes. */
+export interface FlowFrame {
+  readonly type: (typeof flowTypes)[number];
+  /** The id of the node that posts the frame. */
+  readonly node: string;
+  /** A position in the flow, in bytes. */
+  readonly count: number;
+}
+
 /** A frame on a connection's channel. Offsets count the bytes of one direction from 0. */
 export type ConnectionFrame =
   | { readonly type: 'accept'; readonly node: string; readonly window: number }
@@ -141,6 +161,14 @@ export function encodeUnreachable(route: Route): ArrayBuffer {
 /** A TRUNK: the node listens on the trunk to the destination's node. Can leave bytes free before it. */
 export function encodeTrunk(route: Route, headroom = 0): ArrayBuffer {
   return controlFrame(TRUNK, route, 0, headroom).buffer;
+}
+
+/** A PROBE, TAKEN or SWITCH. */
+export function encodeFlowFrame({ type, node, count }: FlowFrame): ArrayBuffer {
+  const view = newFrame(flowCodes[type], 0, FLOW_FRAME);
+  putId(view, 4, node);
+  putCount(view, 20, count);
+  return view.buffer;
 }
 
 // All frames of connections can leave bytes free before them, for beginBundle.
@@ -297,6 +325,17 @@ export function decodeControlFrame(message: unknown): ControlFrame | undefined {
     default:
       return undefined;
   }
+}
+
+/** The flow frame in `message`; undefined for anything that is none. */
+export function decodeFlowFrame(message: unknown): FlowFrame | undefined {
+  if (!(message instanceof ArrayBuffer) || message.byteLength !== FLOW_FRAME) return undefined;
+  const view = messageView(message);
+  if (view === undefined || view.getUint8(3) !== 0) return undefined;
+  const type = flowTypes.find((each) => flowCodes[each] === view.getUint8(2));
+  const count = getCount(view, 20);
+  if (type === undefined || count === undefined) return undefined;
+  return { type, node: getId(view, 4), count };
 }
 
 /** The connection frame in `message`, if it is one and was sent by the end `from`. */

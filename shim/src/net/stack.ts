@@ -231,6 +231,14 @@ export class Stack {
     return this.#tcp.onCall({ address: this.address('ipv4') ?? loopbacks.ipv4, port }, caller);
   }
 
+  /**
+   * Whether a sender of datagrams should yield to the event loop. Until it does, the stack cannot learn
+   * that the receiver takes none, and sends all.
+   */
+  get datagramsNeedTurn(): boolean {
+    return this.#uplink?.needsTurn === true;
+  }
+
   /** A new UDP socket. */
   udpSocket(family: Family): UdpSocket {
     return this.#udp.socket(family);

@@ -5,6 +5,7 @@ import { returnBuffer } from './spare-buffers.ts';
 /** Frames over the channels of a host's origin. A frame posted just before a close still arrives. */
 export function carrierOver(host: Host): Carrier {
   return {
+    queuesWithoutLimit: () => true,
     open(name, receive) {
       const channel = host.openChannel(name);
       channel.onmessage = (event: MessageEvent<unknown>) => receive(event.data);

@@ -14,6 +14,11 @@ export interface Carrier {
    * Otherwise the directory is asked too.
    */
   answersFor?(host: number): boolean;
+  /**
+   * Whether frames for this host number queue without limit while its node does not take them. The
+   * sender of datagrams then sets the limit.
+   */
+  queuesWithoutLimit?(host: number): boolean;
   /** Takes each connection to another node as it is established, and may take over its timers. */
   established?(token: string, connection: Connection): void;
   /**

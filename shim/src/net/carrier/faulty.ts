@@ -4,6 +4,7 @@ import { formatAddress, hostAddress, hostNumber, type SocketAddress } from '../a
 import type { Clock } from '../../host/clock.ts';
 import { connectionChannel, isTrunk } from '../directory/directory.ts';
 import { decodeConnectionFrame, decodeControlFrame } from '../frame.ts';
+import { costOf, MAX_IN_FLIGHT } from '../udp/outbound-flow.ts';
 import { type Carrier, type Channel, withHeadroom } from './carrier.ts';
 import { faultOf, type FaultPlan, noFaults } from './fault-plan.ts';
 
@@ -21,7 +22,8 @@ interface Ends {
  * its plan says, and while the node is frozen what it gets waits. Which nodes a frame travels
  * between is read from the handshakes.
  *
- * The directory is not part of it: a cut node is still seen to be alive, and to listen.
+ * The directory is not part of it: a cut node is still seen to be alive, and to listen. Neither are the
+ * probes and reports of a flow of datagrams, which measure the receiver's queue and not the link.
  */
 export class FaultyCarrier implements Carrier {
   readonly #base: Carrier;
@@ -31,11 +33,17 @@ export class FaultyCarrier implements Carrier {
   /** The ends of connections, by the names of their channels. */
   readonly #ends = new Map<string, Ends>();
   #plan = noFaults;
+  /** The node's address, once a frame has shown it. A multicast datagram does not. */
+  #self = '';
 
   constructor(host: Host, base: Carrier, network: string) {
     this.#base = base;
     this.#network = network;
     this.#host = host;
+  }
+
+  queuesWithoutLimit(host: number): boolean {
+    return this.#base.queuesWithoutLimit?.(host) === true;
   }
 
   open(name: string, receive: (message: unknown) => void): Channel {
@@ -69,7 +77,8 @@ export class FaultyCarrier implements Carrier {
     const [self, peer] = isSent
       ? [control.source, control.destination]
       : [control.destination, control.source];
-    const ends = { self: nodeOf(self), peer: nodeOf(peer) };
+    this.#self = nodeOf(self) || this.#self;
+    const ends = { self: this.#self, peer: nodeOf(peer) };
     if (control.type === 'trunk') this.#ends.set(name, ends);
     if (control.type === 'syn') {
       this.#ends.set(connectionChannel(this.#network, control.token), ends);
@@ -123,6 +132,8 @@ class FaultyChannel implements Channel {
   #base: Channel | undefined;
   readonly #outgoing: Outgoing[] = [];
   readonly #incoming: unknown[] = [];
+  /** The bytes of datagrams that have arrived during the current freeze. */
+  #frozenBytes = 0;
   #self: string | undefined;
   #lastDue = 0;
   #closed = false;
@@ -174,7 +185,7 @@ class FaultyChannel implements Channel {
     // Each message is looked at: any may be the handshake of another connection.
     const ends = this.#carrier.endsOf(this.name, message, false);
     this.#self ??= ends?.self;
-    if (this.#closed) return;
+    if (this.#closed || !this.#admit(message)) return;
     this.#incoming.push(message);
     this.#deliver();
   }
@@ -182,6 +193,15 @@ class FaultyChannel implements Channel {
   planChanged(): void {
     this.#deliver();
     this.#send();
+  }
+
+  /** Limits the datagrams that wait for a frozen node, because not every sender does. */
+  #admit(message: unknown): boolean {
+    if (this.#incoming.length === 0) this.#frozenBytes = 0;
+    if (!this.#carrier.isFrozen(this.#self) || !(message instanceof ArrayBuffer)) return true;
+    if (decodeControlFrame(message)?.type !== 'datagram') return true;
+    this.#frozenBytes += costOf(message);
+    return this.#frozenBytes <= MAX_IN_FLIGHT;
   }
 
   #post(frame: ArrayBuffer): void {

@@ -23,6 +23,10 @@ export class MemoryCarrier implements Carrier {
     this.#choose = choose;
   }
 
+  queuesWithoutLimit(): boolean {
+    return true;
+  }
+
   open(name: string, receive: (message: unknown) => void): Channel {
     const channel = new MemoryChannel(this, name, receive);
     let channels = this.#channels.get(name);

@@ -34,6 +34,10 @@ export class PortCarrier implements Carrier {
     this.#hasTwoEnds = hasTwoEnds;
   }
 
+  queuesWithoutLimit(host: number): boolean {
+    return this.#base.queuesWithoutLimit?.(host) === true;
+  }
+
   open(name: string, receive: (message: unknown) => void): Channel {
     return this.#hasTwoEnds(name)
       ? new PortChannel(this.#base, this.#broker, name, receive)

@@ -4,9 +4,11 @@ import type { Carrier, Channel } from './carrier.ts';
 import type { Counters } from '../counters.ts';
 import { type Directory, nodeChannel } from '../directory/directory.ts';
 import { NetError } from '../errors.ts';
-import { decodeControlFrame, type NodeFrame } from '../frame.ts';
+import { decodeControlFrame, decodeFlowFrame, type NodeFrame } from '../frame.ts';
 import { Peers } from '../directory/peers.ts';
 import { ConnectionChannels } from '../tcp/trunks.ts';
+import { InboundFlow } from '../udp/inbound-flow.ts';
+import { type FlowContext, OutboundFlow } from '../udp/outbound-flow.ts';
 
 /** How many ticks a channel to another node stays open for the next frame. */
 const KEEP_TICKS = 2;
@@ -35,6 +37,14 @@ export class Uplink {
   readonly #unwatch: () => void;
   /** Channels open to other nodes, by host number. */
   readonly #outbound = new Map<number, { readonly channel: Channel; idleTicks: number }>();
+  readonly #counters: Counters;
+  readonly #events: UplinkEvents;
+  readonly #flowContext: FlowContext;
+  /** By the receiver's host number. A flow outlasts every pause, because its receiver's queue may. */
+  readonly #outboundFlows = new Map<number, OutboundFlow>();
+  /** By the sender's id. */
+  readonly #inboundFlows = new Map<string, InboundFlow>();
+  #latestFlow: OutboundFlow | undefined;
   /** Frames for all nodes that wait for the directory's answer. */
   #waiting: { readonly frame: ArrayBuffer; readonly isFor: (host: number) => boolean }[] = [];
   #waitingBytes = 0;
@@ -51,21 +61,39 @@ export class Uplink {
     this.peers = new Peers(directory);
     this.connections = new ConnectionChannels(host, carrier, directory, this.peers, counters);
     this.carrier = carrier;
+    this.#counters = counters;
+    this.#events = events;
+    this.#flowContext = { host, directory, carrier };
     const name = nodeChannel(directory.network, directory.node.host);
     this.#inbound = carrier.open(name, (message) => {
-      const frame = decodeControlFrame(message);
-      if (frame === undefined || frame.type === 'trunk') {
-        counters.badFrames++;
-      } else if (this.peers.isDead(frame.node)) {
-        counters.framesFromDead++;
-      } else {
-        events.receive(frame);
-      }
+      const frame = decodeFlowFrame(message);
+      if (frame?.type === 'probe') this.#flowFrom(frame.node).onProbe(frame.count);
+      else this.#receive(message);
     });
     // A node that is dead to the others must not go on answering in the place of its successor.
     this.#unwatch = directory.watch(directory.node.id, (isSilent = false) =>
       events.expired(isSilent),
     );
+  }
+
+  #receive(message: unknown): void {
+    const frame = decodeControlFrame(message);
+    if (frame === undefined || frame.type === 'trunk') {
+      this.#counters.badFrames++;
+    } else if (this.peers.isDead(frame.node)) {
+      this.#counters.framesFromDead++;
+    } else {
+      this.#events.receive(frame);
+    }
+  }
+
+  #flowFrom(sender: string): InboundFlow {
+    let flow = this.#inboundFlows.get(sender);
+    if (flow === undefined) {
+      flow = new InboundFlow(this.#flowContext, sender, (message) => this.#receive(message));
+      this.#inboundFlows.set(sender, flow);
+    }
+    return flow;
   }
 
   get isClosed(): boolean {
@@ -114,7 +142,25 @@ export class Uplink {
     outbound.channel.post(frame);
   }
 
-  /** Sends a frame to those of the other nodes that `isFor` accepts, once the directory has named them. */
+  /** The same for a datagram or its UNREACHABLE, which is dropped if the node there is too far behind. */
+  postDatagram(address: IpAddress, frame: ArrayBuffer): void {
+    const host = hostNumber(address);
+    if (host === undefined || this.#isClosed) return;
+    let flow = this.#outboundFlows.get(host);
+    if (flow === undefined) {
+      flow = new OutboundFlow(this.#flowContext, host, (each) => this.post(address, each));
+      this.#outboundFlows.set(host, flow);
+    }
+    this.#latestFlow = flow;
+    if (!flow.send(frame)) this.#counters.datagramsDropped++;
+  }
+
+  /** Whether the limit on the latest datagram's flow needs turns of the event loop. */
+  get needsTurn(): boolean {
+    return this.#latestFlow?.needsTurn === true;
+  }
+
+  /** Sends a datagram to those of the other nodes that `isFor` accepts, once the directory has named them. */
   postToAll(frame: ArrayBuffer, isFor: (host: number) => boolean): void {
     if (this.#waitingBytes > MOST_WAITING_BYTES) return;
     this.#waitingBytes += frame.byteLength;
@@ -127,14 +173,15 @@ export class Uplink {
     for (const { frame, isFor } of this.#waiting.splice(0)) {
       for (const { host } of snapshot?.nodes ?? []) {
         if (host === this.directory.node.host || !isFor(host)) continue;
-        this.post(hostAddress('ipv4', host), frame.slice(0));
+        this.postDatagram(hostAddress('ipv4', host), frame.slice(0));
       }
     }
   }
 
   /** Whether anything here needs the tick. */
   get busy(): boolean {
-    return this.peers.size > 0 || this.#outbound.size > 0;
+    if (this.peers.size > 0 || this.#outbound.size > 0 || this.#inboundFlows.size > 0) return true;
+    return [...this.#outboundFlows.values()].some((flow) => flow.busy);
   }
 
   /**
@@ -148,6 +195,13 @@ export class Uplink {
       outbound.channel.close();
       this.#outbound.delete(host);
     }
+    for (const flow of this.#outboundFlows.values()) flow.tick();
+    for (const [sender, flow] of this.#inboundFlows) {
+      flow.tick();
+      if (!flow.isOver) continue;
+      flow.close();
+      this.#inboundFlows.delete(sender);
+    }
     this.peers.tick();
     if (hasConnections) {
       // Looking is what makes Chromium evict a navigated page whose node we watch, and so release
@@ -158,6 +212,8 @@ export class Uplink {
 
   /** Closes the node's channels and ends its watches. */
   close(): void {
+    for (const flow of this.#outboundFlows.values()) flow.close();
+    for (const flow of this.#inboundFlows.values()) flow.close();
     this.#isClosed = true;
     this.#waiting = [];
     this.#unwatch();

@@ -26,11 +26,16 @@ const TAKEOVER_MS = 1000;
 /** How long a listening port of an address we own may still be held by the address's last owner. */
 const PORT_TAKEOVER_MS = 3000;
 
+/** The last part of the `host` lock of a node that answers probes. Earlier releases ignore it. */
+const ANSWERS_PROBES = 'probes';
+
 /** A node as the directory shows it. */
 export interface DirectoryNode {
   readonly id: string;
   readonly name: string;
   readonly host: number;
+  /** Whether it reports how many datagrams it has taken. */
+  readonly answersProbes: boolean;
 }
 
 /** What the directory said at one moment. */
@@ -67,6 +72,11 @@ export function connectionChannel(network: string, token: string): string {
 /** The channel that the connections between two nodes, by their ids, have in common. */
 export function trunkChannel(network: string, one: string, other: string): string {
   return resourceName('trunk', network, ...[one, other].sort());
+}
+
+/** The channel of the datagrams from one node to another, by their ids. */
+export function flowChannel(network: string, sender: string, receiver: string): string {
+  return resourceName('flow', network, sender, receiver);
 }
 
 /** The start of a connection's token. Two that are equal only make a client wait for its answer. */
@@ -128,7 +138,7 @@ export function checkDomain(domain: string): void {
  *   backtab/1/ip/NETWORK/IPV4          this address (and the IPv6 address of its host number) is leased
  *   backtab/1/reserved/NETWORK/IPV4/NAME  no node of another name gets this address by default
  *   backtab/1/name/NETWORK/NAME        this name is taken
- *   backtab/1/host/NETWORK/ID/IPV4/NAME  this node has this address and this name
+ *   backtab/1/host/NETWORK/ID/IPV4/NAME/probes  this node has this address and this name
  *   backtab/1/tcp/NETWORK/ADDRESS:PORT  somebody listens here
  *   backtab/1/closed/NETWORK/ADDRESS:PORT/TOKENS  a listener has just closed here
  *
@@ -179,8 +189,8 @@ export class Directory {
         throw new NetError('EADDRINUSE', `the network "${network}" already has a node "${own}"`);
       }
       // Only now, or the clients of the name's owner could be sent here while this node waits.
-      await locks.acquire(resourceName('host', network, id, address, own), 0);
-      return new Directory(network, { id, name: own, host }, locks);
+      await locks.acquire(resourceName('host', network, id, address, own, ANSWERS_PROBES), 0);
+      return new Directory(network, { id, name: own, host, answersProbes: true }, locks);
     } catch (error) {
       locks.releaseAll();
       throw error;
@@ -314,10 +324,10 @@ function parseLocks(locks: readonly string[], network: string): Snapshot {
       const host = parseLease(parts[0]);
       if (host !== undefined) reservations.set(host, parts[1] ?? '');
     } else if (kind === 'host') {
-      const [id = '', address, name = ''] = parts;
+      const [id = '', address, name = '', ...features] = parts;
       const host = parseLease(address);
       if (host !== undefined && /^[0-9a-f]{32}$/.test(id) && NAME.test(name)) {
-        nodes.push({ id, name, host });
+        nodes.push({ id, name, host, answersProbes: features.includes(ANSWERS_PROBES) });
       }
     } else if (kind === 'tcp') {
       const address = parseSocketAddress(parts[0] ?? '');

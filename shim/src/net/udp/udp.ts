@@ -370,7 +370,7 @@ export class UdpLayer {
     this.#access.checkConnect(destination);
     uplink.checkOpen();
     const route = { node: uplink.directory.node.id, source, destination };
-    uplink.post(destination.address, encodeDatagram(route, payload));
+    uplink.postDatagram(destination.address, encodeDatagram(route, payload));
   }
 
   /** Sends to a multicast or broadcast address: to this node, and to the others that the policy allows. */
@@ -411,7 +411,7 @@ export class UdpLayer {
     }
     this.#deliver({ source, destination, payload }, () => {
       const route = { node: uplink.directory.node.id, source, destination };
-      uplink.post(source.address, encodeUnreachable(route));
+      uplink.postDatagram(source.address, encodeUnreachable(route));
     });
   }
 

@@ -7,6 +7,7 @@ import { errors, type NatsConnection, type Subscription } from '@nats-io/nats-co
 import { hex } from '../../../hex.ts';
 import { sleep, within } from '../../../host/clock.ts';
 import { randomId } from '../../../host/random.ts';
+import { formatAddress, hostAddress } from '../../address.ts';
 import { connectionChannel } from '../../directory/directory.ts';
 import { decodeControlFrame, WIDE_WINDOW } from '../../frame.ts';
 import type { Gone, LockHolder } from '../../../host/locks.ts';
@@ -144,6 +145,12 @@ class NatsReach implements Reach, Carrier, LockHolder {
   }
 
   // Carrier
+
+  /** A link to another machine has its own limit. */
+  queuesWithoutLimit(host: number): boolean {
+    const isAway = this.#leases.nodeAway(formatAddress(hostAddress('ipv4', host))) !== undefined;
+    return !isAway && this.#machine.carrier.queuesWithoutLimit?.(host) === true;
+  }
 
   open(name: string, receive: (message: unknown) => void): Channel {
     const channel = new RoutedChannel(this, name, receive, this.#machine.carrier);
