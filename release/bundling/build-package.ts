@@ -148,9 +148,7 @@ writeRequireEntry('shim/dist', 'server-');
 // A pre-bundled layer would contain a second copy of the runtime.
 for (const page of ['index.js', 'server.js', 'stack.js', 'prompt.js'])
   writeDevelopmentEntry('shim/dist', page);
-// Every node downloads and parses it. Names stay, for stack traces.
-const compact = { minifyWhitespace: true, lineLimit: 200 };
-const worker = await buildWorker('shim/dist', { ...compact, sourcemap: true, forNode: true });
+const worker = await buildWorker('shim/dist', { sourcemap: true, forNode: true, isCompact: true });
 // Sites' build scripts copy it by name.
 writeFileSync(
   'shim/dist/wasi-p1.js',

@@ -8,8 +8,9 @@
  */
 import { join, relative, resolve } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
-import { bundle } from './bundle.ts';
+import { bundle, root } from './bundle.ts';
 import { lazyModules } from './lazy-modules.ts';
+import { minifyKeepingNames } from './minify.ts';
 
 const WORKER = 'shim/src/worker/main.ts';
 const NODE_ENTRIES = {
@@ -29,10 +30,14 @@ const WASI = 'shim/src/wasi';
 
 /**
  * @param {string} directory where to write `worker.js` and `wasi-NAME.js`
- * @param {import('esbuild').BuildOptions & { forNode?: boolean }} [options] such as `minify`; `forNode`
- *   adds `node-worker.cjs` and `node-runtime.cjs`, which use the same layers
+ * @param {import('esbuild').BuildOptions & { forNode?: boolean, isCompact?: boolean }} [options] `forNode`
+ *   adds `node-worker.cjs` and `node-runtime.cjs`, which use the same layers; `isCompact` minifies as far
+ *   as stack traces stay readable, and needs `sourcemap`
  */
-export async function buildWorker(directory, { forNode = false, ...options } = {}) {
+export async function buildWorker(
+  directory,
+  { forNode = false, isCompact = false, ...options } = {},
+) {
   /** @type {Map<string, Bundle>} */
   const layers = new Map();
   /** @param {Bundle[]} providers */
@@ -89,10 +94,16 @@ export async function buildWorker(directory, { forNode = false, ...options } = {
       plugins: [...plugins([]), sharedModules(worker.shared)],
     }),
   );
+  if (isCompact) {
+    for (const name of ['worker', ...[...layers.keys()].map((layer) => `wasi-${layer}`)])
+      minifyKeepingNames(resolve(root, directory, `${name}.js`));
+  }
   if (forNode) {
     results.push(
       await bundle({
         ...options,
+        // No page downloads these. Node.js prints the whole line of an uncaught exception.
+        ...(isCompact && { minifyWhitespace: true, lineLimit: 200 }),
         entryPoints: NODE_ENTRIES,
         external: ['node:*'],
         format: 'cjs',
