@@ -224,6 +224,8 @@ export type FromWorker =
   /** The program has survived the arrival of a signal. */
   | { readonly type: 'caught'; readonly number: number }
   | { readonly type: 'pong' }
+  /** Something of an ended node remains in the worker, which must not be reused. It can come at any time. */
+  | { readonly type: 'leak' }
   /** What takes noticeable time before the program starts. */
   | { readonly type: 'progress'; readonly message: string }
   | { readonly type: 'trace'; readonly line: string }

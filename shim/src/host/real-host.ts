@@ -5,11 +5,13 @@ import type { Host, Origin, TimeZone } from './host.ts';
 import { WebLocks, type LockHolder } from './locks.ts';
 import { machineId } from './machine-id.ts';
 import { machineSecret } from './machine-secret.ts';
+import { memoryLimitError } from './memory-limit.ts';
 import { unfaked } from './unfaked.ts';
 
 // Taken once, so that fake timers do not stop a node, and because each lookup of `performance` in a
 // worker of Chromium is a call into the browser.
 const clock = unfaked('performance', performance);
+const loadedAt = clock.now();
 const startTimer = unfaked('setTimeout', setTimeout);
 const stopTimer = unfaked('clearTimeout', clearTimeout);
 const immediately =
@@ -49,10 +51,11 @@ const isPrerendering = (): boolean =>
 
 /** A {@link Host} in real time. */
 export class RealHost implements Host {
-  readonly timeOrigin = clock.timeOrigin;
   readonly systemTime = systemTime;
   readonly timeZone = localZone;
   readonly hasTaskPerMessage = immediately === undefined;
+  /** Whether a promise that was given to `external` has been rejected. */
+  hasFailedWork = false;
   readonly #origin: Origin;
   readonly #isBackground: boolean;
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
@@ -66,6 +69,8 @@ export class RealHost implements Host {
   #port: MessagePort | undefined;
   #resolution: number | undefined;
   #isClosed = false;
+  /** The engine's monotonic time at which this host's is zero. */
+  #zero = 0;
 
   /** @param isBackground - whether its timers let a process of Node.js exit */
   constructor(origin: Origin = browserOrigin, isBackground = false) {
@@ -73,8 +78,18 @@ export class RealHost implements Host {
     this.#origin = origin;
   }
 
+  /** Sets a new host's monotonic clock back to where it is in a new worker. It is not zero, which Go refuses. */
+  withOwnUptime(): this {
+    this.#zero = Math.floor(clock.now() - loadedAt);
+    return this;
+  }
+
+  get timeOrigin(): number {
+    return clock.timeOrigin + this.#zero;
+  }
+
   now(): number {
-    return clock.now();
+    return clock.now() - this.#zero;
   }
 
   /** Steps of the clock can be seen only by waiting for one, so that is put off until asked for. */
@@ -149,7 +164,11 @@ export class RealHost implements Host {
     module: WebAssembly.Module,
     imports: WebAssembly.Imports,
   ): Promise<WebAssembly.Instance> {
-    return this.external(WebAssembly.instantiate(module, imports));
+    return this.external(
+      WebAssembly.instantiate(module, imports).catch((error: unknown) => {
+        throw memoryLimitError(error) ?? error;
+      }),
+    );
   }
 
   decompressor(format: CompressionFormat): DecompressionStream {
@@ -157,6 +176,7 @@ export class RealHost implements Host {
   }
 
   external<Result>(work: Promise<Result>): Promise<Result> {
+    work.catch(() => (this.hasFailedWork = true));
     return work.finally(() => (this.#isClosed ? new Promise(() => undefined) : undefined));
   }
 

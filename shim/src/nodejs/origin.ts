@@ -63,7 +63,7 @@ function checkVersion(): void {
 
 const threadLauncher: Launcher = {
   check: checkVersion,
-  keyOf: directoryOfDisks,
+  keyOf: (script) => [directoryOfDisks(), script],
   // It relies on how V8 in Node.js shares compiled code between threads.
   ...(runtimeName === 'node' && { split: (program) => splitProgram(backgroundHost, program) }),
   resolveUrl: (url) =>

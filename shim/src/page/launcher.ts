@@ -5,7 +5,7 @@ import type { PortBroker } from '../net/carrier/port.ts';
 import { originPorts } from './origin-ports.ts';
 import { askForPersistence } from './persistence.ts';
 import { platform } from './platform.ts';
-import { parseUrl } from '../urls.ts';
+import { pageUrl, parseUrl } from '../urls.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
 import { crashOf, startFailureOf, startWorker, workerScript } from './web-worker.ts';
 
@@ -20,6 +20,8 @@ export interface NodeWorker {
   terminate(): Promise<unknown> | undefined;
   /** An idle worker does not keep a process of Node.js alive. */
   readonly setIdle?: (isIdle: boolean) => void;
+  /** Does for a later node of this worker what `launch` did for the first. */
+  readonly adopt?: (node: NodeDescription) => void;
 }
 
 /** The events of a {@link NodeWorker}. */
@@ -48,8 +50,10 @@ export interface Launcher {
     events: WorkerEvents,
     isForServers?: boolean,
   ): NodeWorker;
-  /** All that `launch` depends on beside the script, as JSON, for deciding whether a worker can be reused. */
-  keyOf(node: NodeDescription): unknown;
+  /** All that a new worker depends on, as JSON, for deciding whether an idle one can take its place. */
+  keyOf(script: URL | string | undefined): unknown;
+  /** How many workers wait for a later `spawn`, and for how long. By default none does. */
+  readonly idleWorkers?: readonly [most: number, idleMs: number];
   /** Compiles a server's program for all its workers, where they can read its file again. Never rejects. */
   readonly split?: (program: URL) => Promise<SplitProgram | undefined>;
 }
@@ -72,7 +76,9 @@ export let launcher: Launcher = {
     return parseUrl(url, typeof document === 'undefined' ? location.href : document.baseURI);
   },
   launch: launchWebWorker,
-  keyOf: (node) => [namedDisksOf(node).length > 0, node.persist, typeof node.carrier === 'object'],
+  // The meaning of a relative URL changes with the page's address.
+  keyOf: (script) => script && (URL.parse(String(script), pageUrl()) ?? script),
+  idleWorkers: [4, 10_000],
 };
 
 /** Replaces the launcher. An entry point calls it before the first `spawn`. */
@@ -107,12 +113,10 @@ function launchWebWorker(
   };
   const onPageHide = (): void => events.pagehide();
   addEventListener('pagehide', onPageHide);
-  if (namedDisksOf(node).length > 0) askForPersistence(node.persist);
-  // While the page keeps its machine's id, its next node can immediately take over what a dead one
-  // held in a network across machines. Without the id, that node only has to wait.
-  if (typeof node.carrier === 'object') platform.host.machine().catch(() => undefined);
+  preparePage(node);
   return {
     ports: originPorts(url),
+    adopt: preparePage,
     post: (message, transfer) => worker.postMessage(message, transfer),
     terminate() {
       isTerminated = true;
@@ -121,4 +125,11 @@ function launchWebWorker(
       return undefined;
     },
   };
+}
+
+function preparePage(node: NodeDescription): void {
+  if (namedDisksOf(node).length > 0) askForPersistence(node.persist);
+  // While the page keeps its machine's id, its next node can immediately take over what a dead one
+  // held in a network across machines. Without the id, that node only has to wait.
+  if (typeof node.carrier === 'object') platform.host.machine().catch(() => undefined);
 }

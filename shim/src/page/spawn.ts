@@ -18,6 +18,7 @@ import type { Remote } from './remote.ts';
 import { spawnShared } from './sharing.ts';
 import { SignalWatchdog } from './signal-watchdog.ts';
 import { InputWriter, OutputReader } from './streams.ts';
+import { launchPooled } from './worker-pool.ts';
 import type { FromWorker, ProgramSource, ServerStart, ToWorker } from '../common/protocol.ts';
 import { PAGE_LEFT } from '../common/page-left.ts';
 import { checkSignalName, withAbsoluteUrls } from '../common/start-options.ts';
@@ -238,7 +239,7 @@ class PageNode implements Node {
     this.stderr = this.#outputs.stderr.readable;
 
     try {
-      this.#worker = (placement ?? launcher).launch(node, options.workerUrl, {
+      this.#worker = (placement?.launch ?? launchPooled)(node, options.workerUrl, {
         message: (message) => this.#receive(message),
         failed: (reason) => this.#fail(reason),
         pagehide: () => this.#onPageHide(),
@@ -360,8 +361,9 @@ class PageNode implements Node {
     // What a terminated worker still had under way is not the node's word any more.
     if (this.#ended) return;
     switch (message.type) {
-      // A server's slot has taken it.
+      // A server's slot and the pool have taken these.
       case 'answer':
+      case 'leak':
         break;
       case 'started':
         this.#startedResolvers.resolve({ name: message.name, ip: message.ip });

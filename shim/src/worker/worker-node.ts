@@ -70,6 +70,8 @@ export interface Publisher {
 export interface WorkerHost {
   /** Creates the host of a node. */
   readonly createHost: () => Host;
+  /** Takes the host of a node that has ended, unless the worker keeps that node for a server. */
+  readonly release?: (host: Host) => void;
   readonly disks: (host: Host) => NamedDisks;
   /** Sends a message to the thread that supervises the node. */
   readonly post: (message: FromWorker, transfer?: Transferable[]) => void;
@@ -157,6 +159,7 @@ export class WorkerNode {
     this.#node = startNode(this.#host, (signal) => this.#prepare(start, signal));
     void this.#node.ended.then((result) => {
       this.#hasEnded = true;
+      if (start.server === undefined) shell.release?.(this.#host);
       shell.post({ type: 'ended', ...result, signal: this.#outside.fatalSignal });
     });
   }

@@ -230,6 +230,7 @@ class Run {
       threads: () => this.#component?.threads,
       setCaught: (signals) => this.#outside?.setCaught(signals),
       endWithTrap: (report) => this.#end(async () => ({ kind: 'trap', ...(await report) })),
+      fail: (error) => this.#end(() => Promise.reject(error)),
     });
   }
 

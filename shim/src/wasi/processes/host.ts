@@ -55,6 +55,8 @@ export interface ProcessRun extends Pick<CommandNode, 'world' | 'extensionFor'> 
   setCaught(signals: number): void;
   /** Ends the node. */
   endWithTrap(report: Promise<TrapReport>): void;
+  /** Ends the node with an error that is not the program's. */
+  readonly fail: (error: Error) => void;
 }
 
 /** The host of one kernel. */
@@ -111,7 +113,7 @@ export class ProcessHost {
       'drop-image': action(guest, 1, (image) => this.#images.delete(image)),
       instantiate: query(guest, 1, (image) => {
         const compiled = this.#images.get(image);
-        const instance = compiled === undefined ? -1 : instances().create(compiled);
+        const instance = compiled === undefined ? -1 : instances().create(compiled, this.#run.fail);
         if (instance < 0) return instance;
         guest.debugger?.attach(instances().program(instance));
         guest.chain.attach(instances().program(instance).exports);

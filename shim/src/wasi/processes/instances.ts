@@ -1,5 +1,6 @@
 /** The instances in which processes run, and the copies between their memories. */
 import type { CoreInstance } from '../../abi/trap-details.ts';
+import { isOutOfMemory, memoryLimitError } from '../../host/memory-limit.ts';
 import type { DirectCopies } from './direct-copies.ts';
 import { ENTER_EXPORT, type Image } from './image.ts';
 import type { SignalTap } from './signal-tap.ts';
@@ -73,8 +74,12 @@ export class Instances {
     this.#memories = [memoryOf(kernel)];
   }
 
-  /** Returns the number of a new instance, or -1 if the engine has no memory for it. */
-  create(image: Image): number {
+  /**
+   * Returns the number of a new instance, or -1 if the engine has no memory for it.
+   *
+   * @param fail - Ends the node, if the browser's limit on memories leaves none for its first process.
+   */
+  create(image: Image, fail: (error: Error) => void): number {
     const { module, imports } = image;
     const instantiate = (): WebAssembly.Exports =>
       new WebAssembly.Instance(module, imports?.(() => memory.bytes) ?? dormantImports(module))
@@ -84,9 +89,10 @@ export class Instances {
     try {
       exports = (isFirst ? image.recycler?.take(instantiate) : undefined) ?? instantiate();
     } catch (error) {
-      // Firefox has no class for it.
-      if (error instanceof RangeError || /out of memory/i.test(String(error))) return -1;
-      throw error;
+      if (!isOutOfMemory(error)) throw error;
+      const explained = isFirst && memoryLimitError(error);
+      if (explained) fail(explained);
+      return -1;
     }
     const memory: Memory = memoryOf(exports);
     // cast: the export returns an address.

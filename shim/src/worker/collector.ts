@@ -1,0 +1,54 @@
+/**
+ * Makes the browser collect an ended node, and checks that it has. Chromium never collects an idle worker's
+ * garbage by itself, so the node's memories and disks would stay resident.
+ */
+import type { Clock } from '../host/clock.ts';
+
+/** The time before each attempt, in ms. Nodes in quick succession share one collection. */
+const PAUSE_MS = 100;
+
+/** V8 usually needs one or two. */
+const ATTEMPTS = 10;
+
+/** An allocation of this size starts a collection. Its pages are never touched. */
+const PRESSURE_BYTES = 256 << 20;
+
+/** Watches the ended nodes of one worker. */
+export class Collector {
+  readonly #clock: Clock;
+  readonly #onleak: () => void;
+  /** Unlike a look at a `WeakRef`, a registry does not keep its target through a running collection. */
+  readonly #registry = new FinalizationRegistry<symbol>((token) => this.#remaining.delete(token));
+  readonly #remaining = new Set<symbol>();
+
+  /** @param onleak - Called for each node that survives all attempts. */
+  constructor(clock: Clock, onleak: () => void) {
+    this.#clock = clock;
+    this.#onleak = onleak;
+  }
+
+  /** @param host - Every part of a node refers to its host, so the host is collected only with all of them. */
+  collect(host: object): void {
+    const token = Symbol();
+    this.#remaining.add(token);
+    this.#registry.register(host, token);
+    this.#attempt(token, ATTEMPTS);
+  }
+
+  #attempt(token: symbol, left: number): void {
+    this.#clock.after(PAUSE_MS, () => {
+      if (!this.#remaining.has(token)) return;
+      if (left > 0 && applyPressure()) this.#attempt(token, left - 1);
+      else this.#onleak();
+    });
+  }
+}
+
+/** Returns false if the browser refuses the allocation. */
+function applyPressure(): boolean {
+  try {
+    return new ArrayBuffer(PRESSURE_BYTES).byteLength > 0;
+  } catch {
+    return false;
+  }
+}
