@@ -21,6 +21,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   edits: 'edits/main.ts',
   python: 'python/main.ts',
   applications: 'applications/main.ts',
+  start: 'start/main.ts',
   disk: 'disk/main.ts',
   net: 'net/main.ts',
   interfaces: 'interfaces/main.ts',
