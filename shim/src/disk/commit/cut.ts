@@ -33,6 +33,8 @@ export class Cut {
   readonly blocks: Page[] = [];
   /** The small files whose data has changed. */
   readonly packed = new Set<FileInode>();
+  /** The number of dirty pages that have the same bytes as before. */
+  unchangedPages = 0;
   /** What to do when the store has it. */
   readonly onstored: (() => void)[] = [];
 

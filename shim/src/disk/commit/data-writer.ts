@@ -117,6 +117,7 @@ export class DataWriter {
     cut.room -= bytes;
     for (const [from, to] of ranges) this.#journal.bytes(page, from, to);
     if (bytes !== 0) cut.journaled.push(page);
+    else cut.unchangedPages++;
     return true;
   }
 
