@@ -17,7 +17,7 @@ import { Random } from '../testing/random.ts';
 import type { Inode } from '../tree/inode.ts';
 import { whenLoaded } from '../tree/loading.ts';
 import { xxh32 } from './checksum.ts';
-import { Codec, decodeFormat } from './format.ts';
+import { Codec, decodeFormat, encodeFormat } from './format.ts';
 import { JournalWriter } from './journal-format.ts';
 
 const options = { writeBackMs: Infinity, extentBlocks: 2 };
@@ -164,5 +164,12 @@ test('a journal record with an impossible key is damage', async () => {
     const disk = await openDisk(testHost, new MemoryStore(medium));
     assert.match(disk.problems ?? '', /a key of the journal is damaged/);
     await disk.close();
+  }
+});
+
+test('a format record with impossible sizes is damage', () => {
+  for (const wrong of [{ blockSize: 0 }, { extentBlocks: 0 }]) {
+    const record = encodeFormat({ blockSize: 4096, extentBlocks: 2, diskId: 1, ...wrong });
+    assert.throws(() => decodeFormat(record, 2), { code: 'EIO' });
   }
 });

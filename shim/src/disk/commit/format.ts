@@ -113,7 +113,8 @@ export function decodeFormat(
   };
   const isIntact = reader.uint32() === xxh32(bytes, 0, bytes.length - CHECKSUM, 0) && reader.done;
   // A store turns version 2 into 1 when it has replayed the write-ahead log.
-  if (!isIntact || (version !== 1 && version !== FORMAT_VERSION)) {
+  const isUsable = format.blockSize >= PACK_LIMIT && format.extentBlocks > 0;
+  if (!isIntact || !isUsable || (version !== 1 && version !== FORMAT_VERSION)) {
     throw new DiskError('EIO', 'the format record is damaged: restore the disk from a copy');
   }
   return format;
