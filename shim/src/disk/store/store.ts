@@ -1,3 +1,4 @@
+import type { Invariants } from '../../invariant.ts';
 import type { DiskError } from '../error.ts';
 import type { LogWriter } from './logged/log-place.ts';
 
@@ -161,6 +162,8 @@ export interface Store {
 
 /** A store that lasts, and so can be deleted. */
 export interface NamedStore extends Store {
+  /** Set by a store that wraps this one, which then needs no host for its assertions. */
+  invariants?: Invariants;
   /** Removes the disk with all that is on it, and ends the ownership. */
   delete(): Promise<void>;
   /** Recovers space that outdated records take. Resolves to false if no commit can fit even so. */

@@ -1,6 +1,7 @@
 import { DiskError } from '../../error.ts';
 import { isFirefox } from '../firefox.ts';
 import { diskOf, nameInOrigin } from '../names.ts';
+import type { Invariants } from '../../../invariant.ts';
 import { Ownership, type OwnershipOptions } from '../ownership.ts';
 import { addToCatalog, databaseNames, removeFromCatalog } from './catalog.ts';
 import { beginNewLog } from './chromium-log.ts';
@@ -59,6 +60,7 @@ export async function diskNames(): Promise<string[]> {
 export class IndexedDbStore implements NamedStore {
   readonly name: string;
   onlost: ((error: DiskError) => void) | undefined;
+  invariants?: Invariants;
   /** Handing large values to the browser takes as long as storing them, so the two should overlap. */
   readonly canOverlap = true;
   readonly #indexedDB: IDBFactory;
@@ -181,6 +183,10 @@ export class IndexedDbStore implements NamedStore {
       if (target instanceof IDBRequest) failedRequest ??= target.error;
     };
     try {
+      this.invariants?.assert(
+        earlier !== undefined || this.#commits.size === 0,
+        'a transaction depends on the one in flight before it',
+      );
       if (earlier !== undefined) {
         const decided = commitBehind(transaction, earlier, commit);
         earlier.successor = Promise.race([decided, promise]).catch(() => undefined);

@@ -121,6 +121,7 @@ export class LoggedStore implements NamedStore {
     this.#invariants = new Invariants(host, (cause) =>
       this.#lose(new DiskError('EIO', `disk "${this.name}": ${cause.message}`, { cause })),
     );
+    store.invariants = this.#invariants;
     store.onlost = (error) => this.#lose(error);
   }
 
