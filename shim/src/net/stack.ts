@@ -156,6 +156,7 @@ export class Stack {
       this.#clusterSite,
       // A client repeats a query over TCP if the program's own server truncates its answer.
       () => (this.#udp.isBound(nameServerAddress) ? undefined : nameServer),
+      () => void this.close('kill'),
     );
     this.#udp = new UdpLayer(
       host,

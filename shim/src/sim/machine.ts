@@ -3,6 +3,7 @@ import type { NodeDescription } from '../common/description.ts';
 import { LoopbackServers } from '../net/loopback.ts';
 import { Stack } from '../net/stack.ts';
 import type { Host } from '../host/host.ts';
+import { stopOnBrokenInvariant } from '../invariant.ts';
 import { formatDuration } from './duration.ts';
 import type { FaultKind, FaultPoint, Injection, SimNode } from './model.ts';
 import { Random } from './random.ts';
@@ -101,7 +102,7 @@ export class Machine implements SimNode {
     const { run, name } = this;
     const skew = this.faultPoint({ family: 'clock', kind: 'clock-skew', event: 'start', most: 1 });
     this.#upsetClock(skew.next(), 'is');
-    return new VirtualHost({
+    const host = new VirtualHost({
       ...hooks,
       name,
       loop: run.loop,
@@ -118,6 +119,9 @@ export class Machine implements SimNode {
       compile: (bytes) => this.compile(bytes),
       instantiate: (module, imports) => run.engine.instantiate(module, imports),
     });
+    // The run has no verdict on the user's program then.
+    stopOnBrokenInvariant(host, (error) => run.abort(error));
+    return host;
   }
 
   /** Joins the run's network with the product's own stack. */

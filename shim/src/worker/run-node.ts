@@ -1,5 +1,6 @@
 import { DiskError } from '../disk/index.ts';
 import type { Host } from '../host/host.ts';
+import { stopOnBrokenInvariant, type InvariantError } from '../invariant.ts';
 import { formatAddress } from '../net/address.ts';
 import { NetError } from '../net/errors.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
@@ -101,13 +102,24 @@ export interface RunningNode {
 export function startNode(host: Host, prepare: (signal: AbortSignal) => NodeParts): RunningNode {
   const life = new AbortController();
   const { signal } = life;
-  const parts = prepare(signal);
   let mounts: Mounts | undefined;
   let stack: Stack | undefined;
   const abandon = (): void => {
     void stack?.close('kill');
     mounts?.abandon();
   };
+  const kill = (): void => {
+    if (signal.aborted) return;
+    // Before the program's handles are dropped, which would close its sockets in an orderly way.
+    abandon();
+    life.abort();
+  };
+  let broken: InvariantError | undefined;
+  stopOnBrokenInvariant(host, (error) => {
+    broken = error;
+    kill();
+  });
+  const parts = prepare(signal);
   const opened = Promise.allSettled([
     parts.mounts.then((value) => (mounts = value)).then(() => signal.aborted && abandon()),
     parts.stack.then((value) => (stack = value)).then(() => signal.aborted && abandon()),
@@ -123,19 +135,12 @@ export function startNode(host: Host, prepare: (signal: AbortSignal) => NodePart
     await stack?.close('exit');
     await parts.close?.();
     if (signal.aborted) result = { outcome: { reason: 'killed' }, outputs: [] };
+    if (broken) result = failure(broken);
     life.abort();
     host.close();
     return result;
   };
-  return {
-    ended: run(),
-    kill() {
-      if (signal.aborted) return;
-      // Before the program's handles are dropped, which would close its sockets in an orderly way.
-      abandon();
-      life.abort();
-    },
-  };
+  return { ended: run(), kill };
 }
 
 /** Runs the program once all parts are there, and reads its outputs. */

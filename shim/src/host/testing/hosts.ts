@@ -1,16 +1,30 @@
+import { stopOnBrokenInvariant } from '../../invariant.ts';
 import type { Host } from '../host.ts';
+import { microtask } from '../microtask.ts';
 import { RealHost } from '../real-host.ts';
 
+/** A real host on which a broken invariant fails the test, also if the test expects errors. */
+class TestHost extends RealHost {
+  constructor() {
+    super();
+    stopOnBrokenInvariant(this, (error) =>
+      microtask(() => {
+        throw error;
+      }),
+    );
+  }
+}
+
 /** The real host, for tests in which it does not matter that nodes share one. */
-export const testHost: Host = new RealHost();
+export const testHost: Host = new TestHost();
 
 /** A real host in which some members are replaced. */
 export function hostWith(members: Partial<Host>): Host {
-  return Object.assign(new RealHost(), members);
+  return Object.assign(new TestHost(), members);
 }
 
 /** A host whose clock stands still until a test moves it. */
-export class ManualHost extends RealHost {
+export class ManualHost extends TestHost {
   #now = 0;
   readonly #timers = new Map<() => void, number>();
 
