@@ -16,7 +16,7 @@ test('a broken invariant ends a run as a bug of backtab, and not as a failure of
       t.mock.method(Outbox.prototype, 'push', () => undefined, { times: 1 });
       await connection.write(new Uint8Array((1 << 20) + 10));
       connection.close();
-      await assert.rejects(connection.read());
+      await assert.rejects(connection.read(), /a bug in backtab/);
       assert.fail('the workload reports a bug of its own');
     },
   });

@@ -148,7 +148,7 @@ suite('A TCP connection', () => {
       const some = (): Uint8Array => new Uint8Array(below(60));
       for (let round = 0; round < 300; round++) {
         const { connection: it } = end(1 + below(200), below(100));
-        const common = [
+        const common: (() => unknown)[] = [
           () => it.send(some()),
           () => it.available() > 0 && it.receive(some()),
           () => it.onData(near(it.counts.received), some(), true),
@@ -158,14 +158,17 @@ suite('A TCP connection', () => {
           () => it.tick(),
           () => Promise.resolve(),
         ];
-        const rare = [
+        const rare: typeof common = [
           () => it.onFin(near(it.counts.received)),
           () => it.shutdownSend(),
           () => it.shutdownReceive(),
           () => it.refuseMore(),
           () => it.close(),
           () => it.onReset(),
-          () => ((it.options.receiveBufferSize = 1 + below(300)), it.receiveBufferChanged()),
+          () => {
+            it.options.receiveBufferSize = 1 + below(300);
+            it.receiveBufferChanged();
+          },
         ];
         for (let step = 0; step < 60; step++) {
           const actions = below(12) === 0 ? rare : common;
