@@ -156,6 +156,7 @@ export class Stack {
       this.#clusterSite,
       // A client repeats a query over TCP if the program's own server truncates its answer.
       () => (this.#udp.isBound(nameServerAddress) ? undefined : nameServer),
+      () => void this.close('kill'),
     );
     this.#udp = new UdpLayer(
       host,
@@ -229,6 +230,14 @@ export class Stack {
    */
   call(port: number, caller: Caller): () => void {
     return this.#tcp.onCall({ address: this.address('ipv4') ?? loopbacks.ipv4, port }, caller);
+  }
+
+  /**
+   * Whether a sender of datagrams should yield to the event loop. Until it does, the stack cannot learn
+   * that the receiver takes none, and sends all.
+   */
+  get datagramsNeedTurn(): boolean {
+    return this.#uplink?.needsTurn === true;
   }
 
   /** A new UDP socket. */
