@@ -24,6 +24,7 @@ export const pageSuites: Readonly<Record<string, string>> = {
   start: 'start/main.ts',
   disk: 'disk/main.ts',
   net: 'net/main.ts',
+  growth: 'growth/main.ts',
   interfaces: 'interfaces/main.ts',
   sim: 'sim/main.ts',
   cluster: 'cluster/main.ts',
