@@ -68,7 +68,7 @@ void* TryAllocate(size_t size) {
 
 void* Allocate(size_t size) {
   void* const block = TryAllocate(size);
-  if (block == nullptr) Panic("out of memory in a system call; a program can use at most 4 GiB");
+  if (block == nullptr) Panic(kOutOfMemory);
   return block;
 }
 

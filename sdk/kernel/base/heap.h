@@ -8,6 +8,10 @@
 
 namespace kernel {
 
+// The message with which Allocate ends the program.
+inline constexpr char kOutOfMemory[] =
+    "out of memory in a system call; a program can use at most 4 GiB";
+
 // For sizes that a program chooses: returns null when there is no memory, for ENOMEM.
 void* TryAllocate(size_t size);
 

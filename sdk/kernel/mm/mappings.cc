@@ -1,6 +1,8 @@
 #include "mm/mappings.h"
 
 #include <algorithm>
+#include <functional>
+#include <iterator>
 #include <utility>
 
 #include "mm/heap_pages.h"
@@ -10,33 +12,28 @@
 namespace kernel {
 namespace {
 
-// The first region that ends after the address.
-Region* FirstAfter(UserAddress address) {
-  RelocatingArray<Region>& regions = RegionTable();
-  return std::partition_point(regions.begin(), regions.end(),
-                              [&](const Region& region) { return region.end <= address; });
-}
+using RegionIterator = ChunkedArray<Region>::Iterator;
 
-void Insert(Region region) {
-  Region* const next = FirstAfter(region.begin);
-  RegionTable().Insert(next, std::move(region));
+// The first region that ends after the address.
+RegionIterator FirstAfter(UserAddress address) {
+  return RegionTable().PartitionPoint([&](const Region& region) { return region.end <= address; });
 }
 
 void SplitAt(UserAddress address) {
-  Region* const lower = FirstAfter(address);
+  const RegionIterator lower = FirstAfter(address);
   if (lower == RegionTable().end() || lower->begin >= address) return;
   Region upper = *lower;
   upper.begin = lower->end = address;
   if (lower->backing) upper.backing = lower->backing->Split(address);
-  Insert(std::move(upper));
+  RegionTable().Insert(std::next(lower), std::move(upper));
 }
 
 // Removes those of the regions in the range that have no users.
 void RemoveUnused(UserAddress begin, UserAddress end) {
-  Region* const first = FirstAfter(begin);
-  Region* const last = first + RegionsIn(begin, end).size();
-  RegionTable().Erase(
-      std::remove_if(first, last, [](const Region& each) { return each.users == 0; }), last);
+  ChunkedArray<Region>& regions = RegionTable();
+  for (auto region = FirstAfter(begin); region != regions.end() && region->begin < end;) {
+    region = region->users == 0 ? regions.Erase(region) : std::next(region);
+  }
 }
 
 bool Continues(const Region& lower, const Region& upper) {
@@ -92,16 +89,16 @@ void Region::AddUser(UserAddress from, UserAddress to, int wanted_protection, bo
   if (shared) write_access.AddMapping(from, to, may_write);
 }
 
-std::span<const Region> Regions() { return RegionTable(); }
+RegionSlice Regions() { return {RegionTable().begin(), RegionTable().end()}; }
 
-std::span<Region> RegionsIn(UserAddress begin, UserAddress end) {
-  Region* const first = FirstAfter(begin);
-  Region* last = first;
+RegionSlice RegionsIn(UserAddress begin, UserAddress end) {
+  const RegionIterator first = FirstAfter(begin);
+  RegionIterator last = first;
   while (last != RegionTable().end() && last->begin < end) ++last;
   return {first, last};
 }
 
-std::span<Region> IsolateRegions(UserAddress begin, UserAddress end) {
+RegionSlice IsolateRegions(UserAddress begin, UserAddress end) {
   SplitAt(begin);
   SplitAt(end);
   return RegionsIn(begin, end);
@@ -125,17 +122,14 @@ void AddRegion(Region region) {
   non_data_bytes = NonDataBytes;
   const UserAddress begin = region.begin;
   const UserAddress end = region.end;
-  Insert(std::move(region));
+  RegionTable().Insert(FirstAfter(begin), std::move(region));
   MergeRegions(begin, end);
 }
 
 bool IsOneMapping(UserAddress begin, UserAddress end) {
-  const std::span<Region> found = RegionsIn(begin, end);
+  const RegionSlice found = RegionsIn(begin, end);
   if (found.empty() || found.front().begin > begin || found.back().end < end) return false;
-  for (size_t i = 1; i < found.size(); ++i) {
-    if (!Continues(found[i - 1], found[i])) return false;
-  }
-  return true;
+  return std::ranges::adjacent_find(found, std::not_fn(Continues)) == found.end();
 }
 
 bool IsMapped(UserAddress address, size_t size) {
@@ -156,7 +150,7 @@ long ReplaceRegions(UserAddress address, size_t size) {
   const UserAddress end = address + size;
   if (end < address) return -ENOMEM;
   RETURN_IF_ERROR(FlushRegions(address, end));
-  const std::span<Region> replaced = IsolateRegions(address, end);
+  const RegionSlice replaced = IsolateRegions(address, end);
   const size_t free_bytes = CountBytes(address, size, PageOwner::kNone);
   size_t available = free_bytes;
   for (const Region& region : replaced) available += region.users == 1 ? region.size() : 0;

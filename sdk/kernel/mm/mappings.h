@@ -2,7 +2,7 @@
 // The program's data, its main stack and its malloc are not in it (see mm/heap_pages.h).
 //
 // Only some programs enforce protection (mm/protection.h). The table is a sorted array, so adding
-// or removing a region invalidates all spans of it.
+// or removing a region invalidates all slices of it.
 
 #ifndef BACKTAB_KERNEL_MM_MAPPINGS_H_
 #define BACKTAB_KERNEL_MM_MAPPINGS_H_
@@ -11,10 +11,9 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <span>
 
+#include "base/chunked_array.h"
 #include "base/ref.h"
-#include "base/relocating_array.h"
 #include "base/user_memory.h"
 #include "mm/held_file.h"
 #include "mm/write_access.h"
@@ -83,17 +82,19 @@ struct Region {
   bool is_data() const { return !shared && (protection & PROT_WRITE) != 0; }
 };
 
+using RegionSlice = ChunkedArray<Region>::Slice;
+
 // The table of the calling process, for the functions below.
-RelocatingArray<Region>& RegionTable();
+ChunkedArray<Region>& RegionTable();
 
 // All regions, in the order of their addresses.
-std::span<const Region> Regions();
+RegionSlice Regions();
 
 // The regions that have pages in the range. The first and the last may reach beyond it.
-std::span<Region> RegionsIn(UserAddress begin, UserAddress end);
+RegionSlice RegionsIn(UserAddress begin, UserAddress end);
 
 // The same, after splitting those that reach beyond the range.
-std::span<Region> IsolateRegions(UserAddress begin, UserAddress end);
+RegionSlice IsolateRegions(UserAddress begin, UserAddress end);
 
 // Joins equal anonymous regions in the range and at its ends.
 void MergeRegions(UserAddress begin, UserAddress end);

@@ -79,12 +79,12 @@ class MappingsModel {
   void Check() {
     for (size_t page = 0; page < kPages; ++page) {
       const UserAddress address = base_ + page * kPageSize;
-      const std::span<Region> regions = RegionsIn(address, address + kPageSize);
-      ASSERT_EQ(regions.size(), pages_[page].mapped ? 1U : 0U) << "page " << page;
+      const RegionSlice regions = RegionsIn(address, address + kPageSize);
+      ASSERT_EQ(std::ranges::distance(regions), pages_[page].mapped ? 1 : 0) << "page " << page;
       ASSERT_EQ(IsMapped(address, kPageSize), pages_[page].mapped) << "page " << page;
       if (regions.empty()) continue;
-      ASSERT_EQ(regions[0].protection, pages_[page].protection) << "page " << page;
-      if (regions[0].protection == PROT_NONE) continue;
+      ASSERT_EQ(regions.front().protection, pages_[page].protection) << "page " << page;
+      if (regions.front().protection == PROT_NONE) continue;
       ASSERT_EQ(ByteOf(page), pages_[page].byte) << "page " << page;
     }
   }
@@ -146,7 +146,7 @@ TEST(Mappings, CommittingPageByPageKeepsTheTableSmall) {
   for (size_t at = 0; at < kSize / 2; at += kPageSize) {
     ASSERT_EQ(Call(__kernel_mprotect, start + at, kPageSize, kReadWrite), 0);
   }
-  EXPECT_EQ(RegionsIn(start, start + kSize).size(), 2U);
+  EXPECT_EQ(std::ranges::distance(RegionsIn(start, start + kSize)), 2);
   Unmap(start, kSize);
 }
 

@@ -70,7 +70,7 @@ long Discard(UserAddress begin, UserAddress end) {
 
 // MADV_REMOVE, which zeroes shared memory and the file behind it.
 long Remove(UserAddress begin, UserAddress end) {
-  const std::span<Region> regions = RegionsIn(begin, end);
+  const RegionSlice regions = RegionsIn(begin, end);
   if (regions.empty()) return -EINVAL;
   for (const Region& region : regions) {
     if (!region.shared) return region.backing ? -EACCES : -EINVAL;
@@ -84,7 +84,7 @@ long Remove(UserAddress begin, UserAddress end) {
 }
 
 bool IsPrivateAndAnonymous(UserAddress begin, UserAddress end) {
-  const std::span<Region> regions = RegionsIn(begin, end);
+  const RegionSlice regions = RegionsIn(begin, end);
   return std::none_of(regions.begin(), regions.end(),
                       [](const Region& region) { return region.shared || region.backing; });
 }
@@ -190,7 +190,7 @@ SYSTEM_CALL(msync, (UserAddress address, size_t size, int flags)) {
   if (size > 0) RETURN_IF_ERROR(FlushRegions(address, end));
   // The table may change during each Sync.
   while (syncs && address < end) {
-    const std::span<Region> regions = RegionsIn(address, end);
+    const RegionSlice regions = RegionsIn(address, end);
     if (regions.empty()) break;
     const Region& region = regions.front();
     const UserAddress begin = std::max(address, region.begin);

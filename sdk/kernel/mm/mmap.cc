@@ -83,7 +83,7 @@ UserAddress FindSharedCopy(const File& file, const FileView::Source& source, siz
 // Uses such a copy for one more mapping. Only the same memory shows stores immediately.
 long Share(UserAddress address, size_t size, int protection, File& file,
            const FileView::Source& source) {
-  const std::span<Region> regions = IsolateRegions(address, address + size);
+  const RegionSlice regions = IsolateRegions(address, address + size);
   for (const Region& region : regions) {
     if (region.users == kMostMappings) return -ENOMEM;
     if (source.may_write) region.backing->GrantWriting(*source.inode);

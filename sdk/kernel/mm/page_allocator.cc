@@ -5,6 +5,7 @@
 #include "host/memory.h"
 #include "mm/page_set.h"
 #include "mm/sparse.h"
+#include "mm/taken_pages.h"
 
 namespace kernel::page_allocator {
 namespace {
@@ -15,12 +16,12 @@ constexpr size_t kMostPages = host::kMostMemory / kPageSize;
 constexpr size_t kSmallestGrowth = size_t{1} << 20;
 constexpr size_t kLargestSpareGrowth = size_t{64} << 20;
 
-constinit PageSet free_pages;
+constinit TakenPages taken_pages;
 constinit PageSet kernel_pages;
 // Pages that have been committed at some time. All other pages of the allocator are zero.
 constinit PageSet used_pages;
-// No page below this one is free. 0 before the first use.
-constinit size_t lowest_free = 0;
+// The end of the memory when the allocator last looked. 0 before the first use.
+constinit size_t known_end = 0;
 constinit size_t reserved_bytes = 0;
 // The pages of Keep.
 constinit size_t kept_begin = 0;
@@ -30,10 +31,15 @@ size_t PageOf(uintptr_t address) { return (address - host::MemoryStart()) / kPag
 uintptr_t AddressOf(size_t page) { return host::MemoryStart() + page * kPageSize; }
 size_t EndOfMemory() { return host::MemorySize() / kPageSize; }
 
-void Initialize() {
-  if (lowest_free != 0) return;
-  lowest_free = WholePages(host::SpareMemoryBegin()) / kPageSize;
-  free_pages.Assign(lowest_free, host::SpareMemoryEnd() / kPageSize, true);
+// Takes note of the memory that the program had at its start, or has grown by itself.
+void NoteForeignPages() {
+  if (known_end == 0) {
+    taken_pages.Assign(0, WholePages(host::SpareMemoryBegin()) / kPageSize, true);
+    known_end = host::SpareMemoryEnd() / kPageSize;
+  }
+  const size_t end = EndOfMemory();
+  if (known_end != end) taken_pages.Assign(known_end, end, true);
+  known_end = end;
 }
 
 // Makes the memory reach at least to page `end`.
@@ -48,43 +54,31 @@ bool GrowTo(size_t end) {
   const size_t step = whole_units(std::clamp(size / 8, kSmallestGrowth, kLargestSpareGrowth));
   const size_t wanted = std::min(std::max(needed, step), host::kMostMemory - size);
   if (!host::GrowMemory(wanted) && !host::GrowMemory(needed)) return false;
-  free_pages.Assign(size / kPageSize, EndOfMemory(), true);
+  known_end = EndOfMemory();
   return true;
-}
-
-// The first of `count` free pages in a row, of which the last may lie beyond the end of memory.
-size_t FirstFit(size_t count, size_t from) {
-  const size_t end = EndOfMemory();
-  for (size_t begin = free_pages.Find(from, end, true);;) {
-    const size_t limit = std::min(begin + count, end);
-    const size_t taken = free_pages.Find(begin, limit, false);
-    if (taken == limit) return begin;
-    begin = free_pages.Find(taken, end, true);
-  }
 }
 
 }  // namespace
 
 uintptr_t Reserve(size_t size, Purpose purpose) {
   if (size == 0 || size > host::kMostMemory) return 0;
-  Initialize();
-  lowest_free = free_pages.Find(lowest_free, EndOfMemory(), true);
+  NoteForeignPages();
   const size_t count = size / kPageSize;
-  const size_t first = FirstFit(count, lowest_free);
+  const size_t first = taken_pages.FirstGap(0, count);
   if (purpose == Purpose::kHeap && first < kept_end && kept_begin < first + count) {
-    const uintptr_t later = AddressOf(FirstFit(count, kept_end));
+    const uintptr_t later = AddressOf(taken_pages.FirstGap(kept_end, count));
     if (ReserveAt(later, size)) return later;
   }
   return ReserveAt(AddressOf(first), size) ? AddressOf(first) : 0;
 }
 
 bool ReserveAt(uintptr_t address, size_t size) {
-  Initialize();
+  NoteForeignPages();
   const size_t begin = PageOf(address);
   const size_t end = begin + size / kPageSize;
   const size_t present_end = std::min(end, EndOfMemory());
-  if (free_pages.Find(begin, present_end, false) != present_end || !GrowTo(end)) return false;
-  free_pages.Assign(begin, end, false);
+  if (taken_pages.Find(begin, present_end, true) != present_end || !GrowTo(end)) return false;
+  taken_pages.Assign(begin, end, true);
   reserved_bytes += size;
   return true;
 }
@@ -101,8 +95,7 @@ void Commit(uintptr_t address, size_t size, Contents contents) {
 }
 
 void Release(uintptr_t address, size_t size) {
-  free_pages.Assign(PageOf(address), PageOf(address + size), true);
-  lowest_free = std::min(lowest_free, PageOf(address));
+  taken_pages.Assign(PageOf(address), PageOf(address + size), false);
   reserved_bytes -= size;
 }
 
@@ -112,21 +105,21 @@ void Keep(uintptr_t address, size_t size) {
 }
 
 PageRun RunAt(uintptr_t address, size_t most) {
-  Initialize();
+  NoteForeignPages();
   const size_t begin = PageOf(address);
   const size_t end = std::min(begin + most / kPageSize, EndOfMemory());
   if (begin >= end) return {PageOwner::kNone, most};
   const auto run_to = [&](PageOwner owner, size_t page) {
     return PageRun{owner, (page - begin) * kPageSize};
   };
-  if (const size_t page = free_pages.Find(begin, end, false); page != begin) {
+  if (const size_t page = taken_pages.Find(begin, end, true); page != begin) {
     return run_to(PageOwner::kNone, page);
   }
   if (const size_t page = kernel_pages.Find(begin, end, false); page != begin) {
     return run_to(PageOwner::kKernel, page);
   }
   return run_to(PageOwner::kProgram,
-                kernel_pages.Find(begin, free_pages.Find(begin, end, true), true));
+                kernel_pages.Find(begin, taken_pages.Find(begin, end, false), true));
 }
 
 size_t Reserved() { return reserved_bytes; }

@@ -11,15 +11,17 @@ namespace kernel {
 class PageSet {
  public:
   static constexpr size_t kPages = size_t{1} << 20;
+  static constexpr size_t kBits = 64;
 
   void Assign(size_t begin, size_t end, bool member);
 
   // The first page of the range whose membership is `member`, or `end`.
   size_t Find(size_t begin, size_t end, bool member) const;
 
- private:
-  static constexpr size_t kBits = 64;
+  // The pages from `index * kBits` on, with the first in the lowest bit.
+  uint64_t word(size_t index) const { return words_[index]; }
 
+ private:
   uint64_t words_[kPages / kBits] = {};
 };
 

@@ -50,8 +50,8 @@ size_t StaticBytes() { return host::SpareMemoryBegin(); }
 
 size_t ProgramMemorySize() { return host::MemorySize(); }
 
-RelocatingArray<Region>& RegionTable() {
-  static constinit RelocatingArray<Region> regions;
+ChunkedArray<Region>& RegionTable() {
+  static constinit ChunkedArray<Region> regions;
   return regions;
 }
 

@@ -106,14 +106,14 @@ void AppendMappings(String& text, bool with_sizes) {
   const uintptr_t stack = main_stack.low & ~(kPageSize - 1);
   const uintptr_t stack_end = WholePages(main_stack.low + main_stack.size);
   const uintptr_t memory_end = host::MemoryStart() + ProgramMemorySize();
-  std::span<const Region> regions = Regions();
+  RegionSlice regions = Regions();
   for (uintptr_t address = host::MemoryStart(); address < memory_end;) {
-    Region region = {address, regions.empty() ? memory_end : regions[0].begin,
+    Region region = {address, regions.empty() ? memory_end : regions.front().begin,
                      PROT_READ | PROT_WRITE, false};
     const char* name = "";
     if (region.end == address) {
-      region = regions[0];
-      regions = regions.subspan(1);
+      region = regions.front();
+      ++regions.first;
     } else if (address == stack) {
       region.end = stack_end;
       name = "[stack]";

@@ -37,7 +37,7 @@ AddressSpace::AddressSpace(Image& image, Instance& instance)
 }
 
 AddressSpace::~AddressSpace() {
-  regions_.Erase(regions_.begin(), regions_.end());
+  regions_.Clear();
   Instance& instance = *residence_.instance;
   AdoptGrowth(instance);
   if (instance.running == this) instance.running = nullptr;
@@ -139,10 +139,12 @@ void AddressSpace::OmitDeadStacks(Segment& original) {
 }
 
 void AddressSpace::InheritRegions(AddressSpace& parent, Range range) {
-  for (const Region& original : parent.regions_) {
+  const auto is_before = [&](const Region& region) { return region.end <= range.begin; };
+  for (const Region& original :
+       RegionSlice{parent.regions_.PartitionPoint(is_before), parent.regions_.end()}) {
     const Range part = Intersect({original.begin, original.end}, range);
-    if (part.empty()) continue;
-    Region& region = regions_.Insert(regions_.end(), original);
+    if (part.empty()) break;
+    Region& region = *regions_.Insert(regions_.end(), original);
     region.begin = part.begin;
     region.end = part.end;
     if (region.shared) {
@@ -239,7 +241,7 @@ long AddressSpace::Zero(UserAddress to, size_t size) {
 
 void AddressSpace::Claim(Range range) {
   reserved_.Assign(range, kReserved);
-  residence_.instance->claims.Update(range, [](uint32_t count) { return count + 1; });
+  residence_.instance->Claim(range);
 }
 
 uintptr_t AddressSpace::Reserve(size_t size, Purpose purpose) {
@@ -250,15 +252,16 @@ uintptr_t AddressSpace::Reserve(size_t size, Purpose purpose) {
            ReserveAt({address, address + size}, Placement::kRequired);
   };
   // Addresses that no other address space has are never swapped.
-  const RangeMap& claims = residence_.instance->claims;
-  const uintptr_t first = claims.FirstGap(0, size);
+  Instance& instance = *residence_.instance;
+  const uintptr_t first = instance.FirstUnclaimed(0, size);
   if (purpose == Purpose::kHeap && first < kept_.end && kept_.begin < first + size) {
-    if (const uintptr_t later = claims.FirstGap(kept_.end, size); reserve(later)) return later;
+    if (const uintptr_t later = instance.FirstUnclaimed(kept_.end, size); reserve(later))
+      return later;
   }
   if (reserve(first)) return first;
   const uintptr_t contested = reserved_.FirstGap(0, size);
   if (contested == first || contested > host::kMostMemory - size) return 0;
-  const size_t swapped = residence_.instance->CountData({contested, contested + size});
+  const size_t swapped = instance.CountData({contested, contested + size});
   return HasSwapFor(swapped) && reserve(contested) ? contested : 0;
 }
 
@@ -266,7 +269,7 @@ bool AddressSpace::ReserveAt(Range range, Placement placement) {
   Instance& instance = *residence_.instance;
   AdoptGrowth(instance);
   if (range.end < range.begin || reserved_.CountUsed(range) != 0) return false;
-  if (placement == Placement::kPreferred && instance.claims.CountUsed(range) != 0) return false;
+  if (placement == Placement::kPreferred && instance.IsClaimed(range)) return false;
   if (!instance.GrowTo(range.end)) return false;
   Claim(range);
   reserved_bytes_ += range.size();

@@ -70,7 +70,7 @@ class AddressSpace final : public RefCounted {
 
   size_t static_size() const { return WholePages(image_->layout().heap_begin); }
   size_t memory_size() const { return residence_.instance->size(); }
-  RelocatingArray<Region>& regions() { return regions_; }
+  ChunkedArray<Region>& regions() { return regions_; }
   Protection& protection() { return protection_; }
   RangeMap& fork_advice() { return fork_advice_; }
   Segment& private_segment() const { return *private_.segment; }
@@ -105,7 +105,7 @@ class AddressSpace final : public RefCounted {
   size_t reserved_bytes_ = 0;
   Range kept_;
   RangeMap fork_advice_;
-  RelocatingArray<Region> regions_;
+  ChunkedArray<Region> regions_;
   Protection protection_;
 };
 

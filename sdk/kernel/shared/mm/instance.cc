@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "host/memory.h"
 #include "mm/sparse.h"
 #include "shared/mm/segment.h"
@@ -45,11 +46,19 @@ uintptr_t EndOfZeros(host::InstanceId instance, Range pages) {
 
 }  // namespace
 
-Instance::Instance(Image& image, host::InstanceId id) : image_(image), id_(id) { Measure(); }
+Instance::Instance(Image& image, host::InstanceId id)
+    : image_(image),
+      id_(id),
+      claimed_pages_(static_cast<TakenPages*>(
+          AllocatePages(WholePages(sizeof(TakenPages)), Contents::kZeros))) {
+  if (claimed_pages_ == nullptr) Panic(kOutOfMemory);
+  Measure();
+}
 
 Instance::~Instance() {
   Vacate({0, size_});
   host::DropInstance(id_);
+  FreePages(claimed_pages_, WholePages(sizeof(TakenPages)));
 }
 
 Range Instance::Measure() {
@@ -99,14 +108,14 @@ void Instance::CollectStores(Range range) {
   });
 }
 
-size_t Instance::IndexAfter(uintptr_t address) const {
-  const auto is_before = [&](const Piece* piece) { return piece->addresses().end <= address; };
-  return std::partition_point(pieces_.begin(), pieces_.end(), is_before) - pieces_.begin();
+ChunkedArray<Piece*>::Iterator Instance::FirstAfter(uintptr_t address) const {
+  return pieces_.PartitionPoint(
+      [&](const Piece* piece) { return piece->addresses().end <= address; });
 }
 
 Piece* Instance::FirstPieceIn(Range range) const {
-  const size_t index = range.empty() ? pieces_.size() : IndexAfter(range.begin);
-  return index < pieces_.size() && pieces_[index]->address < range.end ? pieces_[index] : nullptr;
+  const auto first = range.empty() ? pieces_.end() : FirstAfter(range.begin);
+  return first != pieces_.end() && (*first)->address < range.end ? *first : nullptr;
 }
 
 Instance::Run Instance::FirstRunIn(Range range) const {
@@ -137,9 +146,9 @@ Instance::Run Instance::FirstRunIn(Range range) const {
 
 size_t Instance::CountData(Range range) {
   size_t bytes = 0;
-  for (size_t i = IndexAfter(range.begin); i < pieces_.size(); ++i) {
-    if (pieces_[i]->address >= range.end) break;
-    Range rest = Intersect(pieces_[i]->addresses(), range);
+  for (auto piece = FirstAfter(range.begin); piece != pieces_.end(); ++piece) {
+    if ((*piece)->address >= range.end) break;
+    Range rest = Intersect((*piece)->addresses(), range);
     if (mirror_) bytes += mirror_->CountMarked(std::exchange(rest, {}));
     while (!rest.empty()) {
       const Run run = FirstRunIn(rest);
@@ -154,12 +163,10 @@ void Instance::AddPiece(Piece& piece) {
   if (mirror_) mirror_->NoteUse(piece.addresses());
   // Not all stores to other memory mark large cards.
   if (!mirror_ && !piece.segment->is_file()) NoteWrite(piece.addresses());
-  pieces_.insert(pieces_.begin() + static_cast<ptrdiff_t>(IndexAfter(piece.address)), &piece);
+  pieces_.Insert(FirstAfter(piece.address), &piece);
 }
 
-void Instance::RemovePiece(Piece& piece) {
-  pieces_.erase(pieces_.begin() + static_cast<ptrdiff_t>(IndexAfter(piece.address)));
-}
+void Instance::RemovePiece(Piece& piece) { pieces_.Erase(FirstAfter(piece.address)); }
 
 void Instance::Vacate(Range range) {
   while (Piece* const piece = FirstPieceIn(range)) {
@@ -169,12 +176,22 @@ void Instance::Vacate(Range range) {
   }
 }
 
+void Instance::Claim(Range range) {
+  claims_.Update(range, [](uint32_t count) { return count + 1; });
+  claimed_pages_->Assign(range.begin / kPageSize, range.end / kPageSize, true);
+}
+
+uintptr_t Instance::FirstUnclaimed(uintptr_t from, size_t size) {
+  return claimed_pages_->FirstGap(from / kPageSize, size / kPageSize) * kPageSize;
+}
+
 void Instance::Unclaim(Range range) {
-  claims.Update(range, [](uint32_t count) { return count - 1; });
-  if (!mirror_) return;
-  claims.ForEach(range, [&](RangeMap::Run run) {
+  claims_.Update(range, [](uint32_t count) { return count - 1; });
+  claims_.ForEach(range, [&](RangeMap::Run run) {
+    if (run.value != 0) return;
+    claimed_pages_->Assign(run.begin / kPageSize, run.end / kPageSize, false);
     // Shared memory stays in the instance until a process needs it elsewhere.
-    while (run.value == 0 && !run.empty()) {
+    while (mirror_ && !run.empty()) {
       const Piece* const piece = FirstPieceIn(run);
       mirror_->Forget({run.begin, piece != nullptr ? piece->address : run.end});
       run.begin = piece != nullptr ? piece->addresses().end : run.end;

@@ -8,10 +8,12 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/chunked_array.h"
 #include "base/containers.h"
 #include "base/list.h"
 #include "host/instances.h"
 #include "mm/card_marks.h"
+#include "mm/taken_pages.h"
 #include "shared/mm/mirror.h"
 #include "shared/mm/range_map.h"
 
@@ -76,8 +78,15 @@ class Instance : public Allocated, public ListNode<> {
   // Swaps out what lies in the range.
   void Vacate(Range range);
 
-  // Takes back one address space's claim to the pages.
+  // Add and take back one address space's claim to the pages.
+  void Claim(Range range);
   void Unclaim(Range range);
+
+  // Whether any page of the range is claimed.
+  bool IsClaimed(Range range) const { return claims_.CountUsed(range) != 0; }
+
+  // The lowest address from `from` on at which no page of `size` bytes is claimed.
+  uintptr_t FirstUnclaimed(uintptr_t from, size_t size);
 
   // How many address spaces live in it.
   size_t spaces = 0;
@@ -85,25 +94,26 @@ class Instance : public Allocated, public ListNode<> {
   // The address space that was activated last.
   AddressSpace* running = nullptr;
 
-  // How many address spaces have reserved each page.
-  RangeMap claims;
-
   // For addresses without a piece: the serial number of the segment that has left its bytes there,
   // or 0 if they are still zero.
   RangeMap leftovers;
 
  private:
-  // The index of the first piece that ends after the address.
-  size_t IndexAfter(uintptr_t address) const;
+  // The first piece that ends after the address.
+  ChunkedArray<Piece*>::Iterator FirstAfter(uintptr_t address) const;
 
   Image& image_;
   const host::InstanceId id_;
+  // How many address spaces have reserved each page.
+  RangeMap claims_;
+  // The pages with any claim. It has pages of its own, of which most never become resident.
+  TakenPages* const claimed_pages_;
   size_t size_ = 0;
   // Without a mirror, marks are never removed, and memory that has none is zero.
   CardMarks marks_;
   std::optional<Mirror> mirror_;
   // In the order of their addresses.
-  Vector<Piece*> pieces_;
+  ChunkedArray<Piece*> pieces_;
 };
 
 }  // namespace kernel

@@ -64,7 +64,7 @@ size_t StaticBytes() { return CurrentAddressSpace().static_size(); }
 
 size_t ProgramMemorySize() { return CurrentAddressSpace().memory_size(); }
 
-RelocatingArray<Region>& RegionTable() { return CurrentAddressSpace().regions(); }
+ChunkedArray<Region>& RegionTable() { return CurrentAddressSpace().regions(); }
 
 Protection& CurrentProtection() { return CurrentAddressSpace().protection(); }
 

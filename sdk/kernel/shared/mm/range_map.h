@@ -3,10 +3,12 @@
 #ifndef BACKTAB_KERNEL_SHARED_MM_RANGE_MAP_H_
 #define BACKTAB_KERNEL_SHARED_MM_RANGE_MAP_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <iterator>
 
-#include "base/containers.h"
+#include "base/chunked_array.h"
 #include "base/range.h"
 
 namespace kernel {
@@ -34,6 +36,7 @@ class RangeMap {
   size_t CountUsed(Range range) const;
 
   // The lowest address from `from` on at which `size` addresses are 0. The last gap has no end.
+  // It looks at every gap before that; mm/taken_pages.h is for frequent searches.
   uintptr_t FirstGap(uintptr_t from, size_t size) const;
 
   // The address from which on all are 0.
@@ -43,10 +46,25 @@ class RangeMap {
   template <typename Change>
   void Update(Range range, Change change) {
     if (range.empty()) return;
-    const size_t first = SplitAt(range.begin);
-    const size_t last = SplitAt(range.end);
-    for (size_t i = first; i < last; ++i) steps_[i].value = change(steps_[i].value);
-    Join(first, last);
+    Iterator step = After(range.begin);
+    // The values before the step, as they were and as they have become.
+    uint32_t old_value = ValueBefore(step);
+    if (step != steps_.begin() && std::prev(step)->begin == range.begin) --step;
+    uint32_t new_value = ValueBefore(step);
+    for (uintptr_t address = range.begin;;) {
+      const bool has_step = step != steps_.end() && step->begin == address;
+      if (has_step) old_value = step->value;
+      const uint32_t value = address < range.end ? change(old_value) : old_value;
+      if (value == new_value) {
+        if (has_step) step = steps_.Erase(step);
+      } else {
+        if (!has_step) step = steps_.Insert(step, {address, value});
+        step->value = new_value = value;
+        ++step;
+      }
+      if (address == range.end) return;
+      address = step != steps_.end() ? std::min(step->begin, range.end) : range.end;
+    }
   }
 
   void Assign(Range range, uint32_t value) {
@@ -59,14 +77,14 @@ class RangeMap {
     uint32_t value;
   };
 
-  // The index of the first step that begins after the address.
-  size_t After(uintptr_t address) const;
-  uint32_t ValueBefore(size_t index) const { return index > 0 ? steps_[index - 1].value : 0; }
-  size_t SplitAt(uintptr_t address);
-  void Join(size_t first, size_t last);
+  using Iterator = ChunkedArray<Step>::Iterator;
+
+  // The first step that begins after the address.
+  Iterator After(uintptr_t address) const;
+  uint32_t ValueBefore(Iterator step) const { return step != steps_.begin() ? (--step)->value : 0; }
 
   // Sorted, and each changes the value.
-  Vector<Step> steps_;
+  ChunkedArray<Step> steps_;
 };
 
 }  // namespace kernel

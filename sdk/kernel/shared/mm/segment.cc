@@ -141,14 +141,13 @@ Segment::~Segment() {
   while (!pieces_.empty()) Remove(*pieces_.back());
 }
 
-size_t Segment::IndexAfter(size_t offset) const {
-  const auto is_before = [&](const Piece* piece) { return piece->end <= offset; };
-  return std::partition_point(pieces_.begin(), pieces_.end(), is_before) - pieces_.begin();
+ChunkedArray<Piece*>::Iterator Segment::FirstAfter(size_t offset) const {
+  return pieces_.PartitionPoint([&](const Piece* piece) { return piece->end <= offset; });
 }
 
 Piece* Segment::FirstIn(Range range) const {
-  const size_t index = range.empty() ? pieces_.size() : IndexAfter(range.begin);
-  return index < pieces_.size() && pieces_[index]->begin < range.end ? pieces_[index] : nullptr;
+  const auto first = range.empty() ? pieces_.end() : FirstAfter(range.begin);
+  return first != pieces_.end() && (*first)->begin < range.end ? *first : nullptr;
 }
 
 template <typename Visit>
@@ -184,13 +183,13 @@ Piece& Segment::Add(Range range, State state) {
   static_cast<Range&>(*piece) = range;
   piece->segment = this;
   piece->state = state;
-  pieces_.insert(pieces_.begin() + static_cast<ptrdiff_t>(IndexAfter(range.begin)), piece);
+  pieces_.Insert(FirstAfter(range.begin), piece);
   return *piece;
 }
 
 void Segment::Remove(Piece& piece) {
   Leave(piece, State::kDead);
-  pieces_.erase(pieces_.begin() + static_cast<ptrdiff_t>(IndexAfter(piece.begin)));
+  pieces_.Erase(FirstAfter(piece.begin));
   delete &piece;
 }
 
@@ -212,21 +211,21 @@ Piece& Segment::Isolate(Piece& piece, Range range) {
 
 // For a piece in an instance.
 void Segment::JoinWithNeighbors(Piece& piece) {
-  const auto join_with_next = [&](size_t index) {
-    Piece& lower = *pieces_[index];
-    Piece& upper = *pieces_[index + 1];
+  // Returns the position of the piece that has the upper one's offsets afterwards.
+  const auto join_with_previous = [&](auto position) {
+    if (position == pieces_.begin() || position == pieces_.end()) return position;
+    Piece& lower = **std::prev(position);
+    Piece& upper = **position;
     if (lower.instance != upper.instance || lower.end != upper.begin ||
         lower.addresses().end != upper.address) {
-      return;
+      return position;
     }
     upper.instance->RemovePiece(upper);
     lower.end = upper.end;
-    pieces_.erase(pieces_.begin() + static_cast<ptrdiff_t>(index + 1));
     delete &upper;
+    return std::prev(pieces_.Erase(position));
   };
-  const size_t index = IndexAfter(piece.begin);
-  if (index + 1 < pieces_.size()) join_with_next(index);
-  if (index > 0) join_with_next(index - 1);
+  join_with_previous(std::next(join_with_previous(FirstAfter(piece.begin))));
 }
 
 Range Segment::DeadPartOf(const ThreadStack& stack) {

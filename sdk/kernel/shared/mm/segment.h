@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "base/chunked_array.h"
 #include "base/containers.h"
 #include "base/interval_tree.h"
 #include "base/list.h"
@@ -145,8 +146,8 @@ class Segment : public RefCounted {
   Range FirstChanged(Range range) const;
 
  private:
-  // The index of the first piece that ends after the offset.
-  size_t IndexAfter(size_t offset) const;
+  // The first piece that ends after the offset.
+  ChunkedArray<Piece*>::Iterator FirstAfter(size_t offset) const;
   Piece* FirstIn(Range range) const;
 
   // Calls `visit` with each piece and its part of the range. It may split and join pieces.
@@ -182,7 +183,7 @@ class Segment : public RefCounted {
   bool lost_ = false;
   RangeMap changed_;
   // In the order of their offsets.
-  Vector<Piece*> pieces_;
+  ChunkedArray<Piece*> pieces_;
   IntervalTree<Extent> extents_;
   List<ThreadStack, ThreadStack> stacks_;
 };
