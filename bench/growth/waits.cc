@@ -30,6 +30,7 @@ class Semaphore {
   Semaphore() { MUST(sem_init(&semaphore_, 0, 0) == 0); }
   void Post() { MUST(sem_post(&semaphore_) == 0); }
   void Wait() { MUST(sem_wait(&semaphore_) == 0); }
+  bool TryWait() { return sem_trywait(&semaphore_) == 0; }
 
  private:
   sem_t semaphore_;
@@ -73,6 +74,20 @@ void WakeOneOf(int count, const std::function<void(int)>& wait, const std::funct
   Report([&](uint64_t) {
     wake();
     done.Wait();
+  });
+}
+
+// Times `take`, which makes room for one of `count` threads that are blocked in `put`.
+void FillAndWake(int count, const std::function<void()>& put, const std::function<void()>& take) {
+  static Semaphore has_put;
+  StartLoops(count, [=](int) {
+    put();
+    has_put.Post();
+  });
+  while (has_put.TryWait()) continue;
+  Report([&](uint64_t) {
+    take();
+    has_put.Wait();
   });
 }
 
@@ -198,6 +213,12 @@ void AcceptInProcesses(int size) {
   for (const pid_t child : children) MUST(kill(child, SIGKILL) == 0 && wait(nullptr) > 0);
 }
 
+void ConnectToFullBacklog(int size) {
+  Server server(AF_UNIX, SOCK_STREAM);
+  MUST(listen(server.descriptor(), 1) == 0);
+  FillAndWake(size, [&] { close(server.Connect()); }, [&] { close(server.Accept()); });
+}
+
 void AcceptAfterExclusiveEpoll(int size) {
   Server server(AF_INET, SOCK_STREAM | SOCK_NONBLOCK);
   std::vector<int> epolls(size);
@@ -233,15 +254,12 @@ void ReadEventFd(int size) {
 void WritePipe(int size) {
   static std::array<char, 4096> page;
   const Pair pair = Pipe();
-  StartLoops(size, [=](int) {
-    MUST(write(pair.near, page.data(), page.size()) == std::ssize(page));
-    done.Post();
-  });
-  Report([&](uint64_t) {
-    std::array<char, page.size()> copy;
-    MUST(read(pair.far, copy.data(), copy.size()) == std::ssize(copy));
-    done.Wait();
-  });
+  FillAndWake(
+      size, [=] { MUST(write(pair.near, page.data(), page.size()) == std::ssize(page)); },
+      [=] {
+        std::array<char, page.size()> copy;
+        MUST(read(pair.far, copy.data(), copy.size()) == std::ssize(copy));
+      });
 }
 
 void WaitOnOneEpoll(int size) {
@@ -395,6 +413,8 @@ int main(int argc, char** argv) {
           {"accept", 100, "`accept` among waiting threads", AcceptInThreads<AF_INET>},
           {"accept-unix", 100, "The same on a Unix socket", AcceptInThreads<AF_UNIX>},
           {"accept-processes", 20, "`accept` among waiting processes", AcceptInProcesses},
+          {"connect-unix", 100, "Threads that wait for a Unix socket's backlog",
+           ConnectToFullBacklog},
           {"epoll-exclusive", 100, "`accept` among threads with `EPOLLEXCLUSIVE`",
            AcceptAfterExclusiveEpoll},
           {"read-tcp", 100, "Threads that read one TCP connection", ReadTcp},

@@ -36,9 +36,12 @@ struct Item : Waiter, ListNode<ReadyList>, Allocated {
   Events Poll(Events edges) const {
     // A file that blocks in its destructor is still in the list.
     if (interest == 0 || file.references() == 0) return 0;
-    return file.Readiness(interest | edges | (modes & kEdges)) & interest;
+    // The host reports a socket's input once for any number of arrivals, and each must wake one
+    // exclusive waiter.
+    return file.Readiness(interest | edges | (exclusive ? kEdges : modes & kEdges)) & interest;
   }
 
+  bool is_in_ready_list() const { return ListNode<ReadyList>::linked(); }
   void LeaveReadyList() { ListNode<ReadyList>::Unlink(); }
 
   Epoll& epoll;
@@ -70,10 +73,7 @@ class Epoll final : public File {
     while (items_.size() <= static_cast<size_t>(descriptor)) items_.push_back(nullptr);
     auto* const item = new Item(OnEvent, *this, file, descriptor);
     item->next = std::exchange(items_[descriptor], item);
-    // The host reports a socket's input once for any number of arrivals, unless the socket reads
-    // ahead for edges. All level-triggered waiters must therefore look.
-    item->exclusive = (event.events & EPOLLEXCLUSIVE) != 0 &&
-                      (file.kind() != Kind::kSocket || (event.events & EPOLLET) != 0);
+    item->exclusive = (event.events & EPOLLEXCLUSIVE) != 0;
     file.waiters().Add(*item);
     Modify(*item, event);
   }
@@ -89,7 +89,11 @@ class Epoll final : public File {
     Item** link = &items_[item.descriptor];
     while (*link != &item) link = &(*link)->next;
     *link = item.next;
+    // An event that has woken only this instance goes to another one.
+    const Events unclaimed = item.exclusive && item.is_in_ready_list() ? item.Poll(0) : 0;
+    WaitQueue& others = item.file.waiters();
     delete &item;
+    if (unclaimed != 0) others.NotifyExclusive(unclaimed);
   }
 
   // Whether adding this instance to `outer` would make a cycle or nest too deeply.
@@ -115,11 +119,9 @@ class Epoll final : public File {
       return 0;
     }
     const Nanoseconds deadline = duration == kNever ? kNever : AddTimes(host::Now(), duration);
-    TaskWaiter waiter;
-    waiter.exclusive = true;
-    waiters().Add(waiter);
+    WaitLine::Place place;
     for (;;) {
-      const long outcome = Block(deadline, "events in epoll_wait");
+      const long outcome = place.Wait(waiting_, deadline, "events in epoll_wait");
       const long count = Harvest(events, most);
       if (count != 0 || outcome == -ETIMEDOUT) return count;
       if (outcome < 0) return -EINTR;
@@ -145,12 +147,13 @@ class Epoll final : public File {
       epoll.Remove(item);
       return false;
     }
-    return epoll.MarkReady(item);
+    // A hang-up concerns all exclusive waiters.
+    return epoll.MarkReady(item) && (events & POLLHUP) == 0;
   }
 
   // Returns whether a thread woke.
   bool MarkReady(Item& item) {
-    if (!item.ListNode<ReadyList>::linked()) ready_.PushBack(item);
+    if (!item.is_in_ready_list()) ready_.PushBack(item);
     return waiters().Notify(kReadable);
   }
 
@@ -173,18 +176,14 @@ class Epoll final : public File {
       }
     }
     while (Item* const item = again.front()) ready_.PushBack(*item);
-    // Each notification wakes only one of the threads that wait.
-    if (!ready_.empty()) WakeAnotherThread();
     return count;
   }
-
-  // Without POLLIN, so that an outer instance sees no new edge.
-  void WakeAnotherThread() { waiters().Notify(POLLMSG); }
 
   Vector<Item*> items_;  // by descriptor
   List<Item, ReadyList> ready_;
   // kEdges once this instance has had an edge-triggered waiter.
   Events edges_ = 0;
+  WaitLine waiting_ = LineFor(kReadable);
 };
 
 long Wait(int descriptor, User<epoll_event> events, int most, Nanoseconds duration,

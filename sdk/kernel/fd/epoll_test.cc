@@ -109,5 +109,21 @@ TEST_F(Epoll, PassesOnALevelToEveryThreadThatWaits) {
   EventFile::Of(descriptor).Set(POLLIN);
 }
 
+TEST_F(Epoll, AnExclusiveEventGoesToAnotherInstanceWhenItsItemIsRemoved) {
+  const int descriptor = EventFile::Open();
+  const int first = Create();
+  for (const int instance : {first, instance_}) {
+    ASSERT_EQ(Control(instance, EPOLL_CTL_ADD, descriptor, EPOLLIN | EPOLLEXCLUSIVE), 0);
+  }
+  const TestThread leaving([&] {
+    epoll_event event;
+    Call(__kernel_epoll_pwait, first, &event, 1, -1);
+    Call(__kernel_close, first);
+  });
+  const TestThread staying([&] { EXPECT_EQ(Wait(1, 1000), Numbers{descriptor}); });
+  EventFile::Of(descriptor).Set(POLLIN);
+  EXPECT_TRUE(staying.blocked());
+}
+
 }  // namespace
 }  // namespace kernel

@@ -35,6 +35,13 @@ long File::OpenAgain(int, Ref<File>&) { return -ENXIO; }
 
 void File::DescriptorClosed() {}
 
+WaitLine File::LineFor(Events events) {
+  const auto holds = [](void* file, Events wanted) {
+    return (static_cast<File*>(file)->Readiness(wanted) & wanted) != 0;
+  };
+  return {waiters_, events | POLLERR | POLLHUP, holds, this};
+}
+
 long File::WaitFor(Events events, const char* purpose, Nanoseconds deadline) {
   if (nonblocking()) return -EAGAIN;
   return waiters_.Wait(events | POLLERR | POLLHUP, deadline, purpose);

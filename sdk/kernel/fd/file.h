@@ -12,6 +12,7 @@
 #include "base/ref.h"
 #include "base/time.h"
 #include "fd/io_vector.h"
+#include "wait/wait_line.h"
 #include "wait/wait_queue.h"
 
 namespace kernel {
@@ -118,6 +119,9 @@ class File : public RefCounted {
 
  protected:
   File(Kind kind, int flags) : flags_(flags), kind_(kind) {}
+
+  // A line for the threads that wait for these events of the file, an error or a hang-up.
+  WaitLine LineFor(Events events);
 
  private:
   bool Allows(int mode) const {

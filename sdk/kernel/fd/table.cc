@@ -7,11 +7,19 @@
 
 namespace kernel {
 
-int DescriptorTable::LowestFree(int lowest) const {
-  while (Find(all_used_below_) != nullptr) ++all_used_below_;
-  int descriptor = std::max(lowest, all_used_below_);
-  while (Find(descriptor) != nullptr) ++descriptor;
+int DescriptorTable::NextFree(int descriptor) const {
+  while (Find(descriptor) != nullptr) {
+    const Slot& slot = slots_[descriptor];
+    descriptor += slot.open_in_large_group == kLargeGroup   ? kLargeGroup
+                  : slot.open_in_small_group == kSmallGroup ? kSmallGroup
+                                                            : 1;
+  }
   return descriptor;
+}
+
+int DescriptorTable::LowestFree(int lowest) const {
+  all_used_below_ = NextFree(all_used_below_);
+  return NextFree(std::max(lowest, all_used_below_));
 }
 
 long DescriptorTable::Add(Ref<File> file, bool close_on_exec, int lowest) {
@@ -23,9 +31,14 @@ long DescriptorTable::Add(Ref<File> file, bool close_on_exec, int lowest) {
 
 void DescriptorTable::Replace(int descriptor, Ref<File> file, bool close_on_exec) {
   while (size() <= descriptor) slots_.emplace_back();
+  Slot& slot = slots_[descriptor];
+  const int change = (file ? 1 : 0) - (slot.file ? 1 : 0);
+  slots_[descriptor & -kSmallGroup].open_in_small_group += change;
+  slots_[descriptor & -kLargeGroup].open_in_large_group += change;
+  slot.close_on_exec = close_on_exec;
   // Closing may block, so the table is complete first.
-  const Slot old = std::exchange(slots_[descriptor], {std::move(file), close_on_exec});
-  if (old.file) old.file->DescriptorClosed();
+  const Ref<File> old = std::exchange(slot.file, std::move(file));
+  if (old) old->DescriptorClosed();
 }
 
 long DescriptorTable::Close(int descriptor) {

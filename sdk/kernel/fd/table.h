@@ -42,11 +42,19 @@ class DescriptorTable {
   void set_limit(int limit) { limit_ = limit; }
 
  private:
+  // The search for a free number skips aligned groups of these sizes that are full.
+  static constexpr int kSmallGroup = 16;
+  static constexpr int kLargeGroup = 512;
+
   struct Slot {
     Ref<File> file;
     bool close_on_exec = false;
+    // The open descriptors of the groups that begin with this slot.
+    uint8_t open_in_small_group = 0;
+    uint16_t open_in_large_group = 0;
   };
 
+  int NextFree(int descriptor) const;
   int LowestFree(int lowest) const;
 
   Vector<Slot> slots_;

@@ -35,5 +35,21 @@ TEST(DescriptorTable, KeepsCloseOnExecPerDescriptorAndReleasesWhatItReplaces) {
   EXPECT_EQ(file->references(), 2);
 }
 
+TEST(DescriptorTable, FindsEachFreeNumberAmongFullGroups) {
+  constexpr int kCount = 1600;
+  DescriptorTable table;
+  table.set_limit(kCount + 1);
+  const Ref<File> file = new EventFile;
+  for (int i = 0; i < kCount; ++i) ASSERT_EQ(table.Add(file, false), i);
+  for (int i = 1; i < kCount; ++i) {
+    table.Replace(i, file, true);
+    table.Close(0);
+    table.Close(i);
+    ASSERT_EQ(table.Add(file, false), 0);
+    ASSERT_EQ(table.Add(file, false), i);
+  }
+  EXPECT_EQ(table.Add(file, false, 7), kCount);
+}
+
 }  // namespace
 }  // namespace kernel

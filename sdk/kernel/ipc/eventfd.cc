@@ -19,7 +19,10 @@ class EventFd final : public File {
 
   long Read(IoVector& vector) override {
     if (vector.remaining() < sizeof count_) return -EINVAL;
-    while (count_ == 0) RETURN_IF_ERROR(WaitFor(kReadable, "an eventfd"));
+    WaitLine::Place place;
+    while (count_ == 0) {
+      RETURN_IF_ERROR(nonblocking() ? -EAGAIN : place.Wait(reading_, kNever, "an eventfd"));
+    }
     const uint64_t value = is_semaphore_ ? 1 : count_;
     count_ -= value;
     waiters().Notify(kWritable);
@@ -56,6 +59,7 @@ class EventFd final : public File {
 
   uint64_t count_;
   bool is_semaphore_;
+  WaitLine reading_ = LineFor(kReadable);
 };
 
 }  // namespace

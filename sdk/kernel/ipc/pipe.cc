@@ -118,19 +118,24 @@ long PipeEnd::Write(IoVector& vector) {
   return ReportTransfer(Put(vector, nonblocking()), IN_MODIFY);
 }
 
-long PipeEnd::AwaitData(bool nonblocking) {
+long PipeEnd::Wait(WaitLine::Place* place, Events events, const char* purpose) {
+  return place != nullptr ? place->Wait(events == kReadable ? reading_ : writing_, kNever, purpose)
+                          : waiters().Wait(events, kNever, purpose);
+}
+
+long PipeEnd::AwaitData(bool nonblocking, WaitLine::Place* place) {
   while (pipe_->page_count_ == 0 && pipe_->writers_ > 0) {
     if (nonblocking) return -EAGAIN;
-    RETURN_IF_ERROR(waiters().Wait(kReadable, kNever, "data in a pipe"));
+    RETURN_IF_ERROR(Wait(place, kReadable, "data in a pipe"));
   }
   return 0;
 }
 
-long PipeEnd::AwaitRoom(bool nonblocking) {
+long PipeEnd::AwaitRoom(bool nonblocking, WaitLine::Place* place) {
   while (pipe_->readers_ > 0) {
     if (!pipe_->full()) return 0;
     if (nonblocking) return -EAGAIN;
-    RETURN_IF_ERROR(waiters().Wait(kWritable, kNever, "room in a pipe"));
+    RETURN_IF_ERROR(Wait(place, kWritable, "room in a pipe"));
   }
   RaiseSignal(SIGPIPE);
   return -EPIPE;
@@ -138,7 +143,8 @@ long PipeEnd::AwaitRoom(bool nonblocking) {
 
 long PipeEnd::Take(IoVector& vector, bool nonblocking) {
   if (vector.remaining() == 0) return 0;
-  RETURN_IF_ERROR(AwaitData(nonblocking));
+  WaitLine::Place place;
+  RETURN_IF_ERROR(AwaitData(nonblocking, &place));
   const bool was_full = pipe_->full();
   while (vector.remaining() > 0 && pipe_->page_count_ > 0) {
     Pipe::Page& page = *pipe_->pages_.front();
@@ -160,8 +166,10 @@ long PipeEnd::Put(IoVector& vector, bool nonblocking) {
     last->end += vector.CopyIn({last->bytes + last->end, odd});
     pipe_->Notify(kReadable);
   }
+  WaitLine::Place place;
   while (vector.remaining() > 0) {
-    if (const long result = AwaitRoom(nonblocking); result < 0) return vector.DoneOr(result);
+    if (const long result = AwaitRoom(nonblocking, &place); result < 0)
+      return vector.DoneOr(result);
     Pipe::Page* const page = pipe_->PushPage();
     if (page == nullptr) return vector.DoneOr(-ENOMEM);
     page->is_packet = (flags() & O_DIRECT) != 0;

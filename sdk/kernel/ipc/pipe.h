@@ -97,9 +97,11 @@ class PipeEnd : public File, public ListNode<> {
   long Room(bool nonblocking);
 
  private:
-  // Return 0 when a read or a write can proceed, or the result of that call.
-  long AwaitData(bool nonblocking);
-  long AwaitRoom(bool nonblocking);
+  // Return 0 when a read or a write can proceed, or the result of that call. Calls that may leave
+  // the data or the room to others have no place in line.
+  long AwaitData(bool nonblocking, WaitLine::Place* place = nullptr);
+  long AwaitRoom(bool nonblocking, WaitLine::Place* place = nullptr);
+  long Wait(WaitLine::Place* place, Events events, const char* purpose);
 
   long SetCapacity(uint32_t bytes);
 
@@ -108,6 +110,8 @@ class PipeEnd : public File, public ListNode<> {
 
   Ref<Pipe> pipe_;
   Ref<PathFile> fifo_;
+  WaitLine reading_ = LineFor(kReadable);
+  WaitLine writing_ = LineFor(kWritable);
   // A FIFO that is opened before any writer reports no hang-up until one has come and gone.
   uint32_t earlier_writer_opens_;
 };

@@ -94,13 +94,27 @@ long Socket::Ioctl(uint32_t request, UserAddress argument) {
   return result < 0 ? result : User<int>(argument).Write(static_cast<int>(result));
 }
 
-long Socket::Patience::Wait(Events events, const char* purpose) {
+long Socket::Patience::Wait(Events events, const char* purpose, WaitLine* room) {
   if (events == kWritable) socket_.lacked_room_ = true;
   if (!blocks()) return -EAGAIN;
-  if (timeout_ == kNever) return socket_.WaitFor(events, purpose);
+  if (timeout_ == kNever) return Sleep(events, purpose, room);
   if (deadline_ == kNever) deadline_ = AddTimes(host::Now(), timeout_);
-  const long result = socket_.WaitFor(events, purpose, deadline_);
+  const long result = Sleep(events, purpose, room);
   return result == -ETIMEDOUT ? -EAGAIN : NeverRestart(result);
+}
+
+long Socket::Patience::Sleep(Events events, const char* purpose, WaitLine* room) {
+  if (room != nullptr) {
+    TaskWaiter own(events | POLLERR | POLLHUP);
+    socket_.waiters().Add(own);
+    // The name may stand for another socket at the next attempt, so the place is not kept.
+    return WaitLine::Place().Wait(*room, deadline_, purpose);
+  }
+  // A peek may sleep on input that others could take, and SO_RCVLOWAT hides input from Readiness.
+  if (events != kReadable || peeks_ || socket_.options_.Get(SOL_SOCKET, SO_RCVLOWAT, 1) > 1) {
+    return socket_.WaitFor(events, purpose, deadline_);
+  }
+  return place_.Wait(socket_.receiving_, deadline_, purpose);
 }
 
 Events Socket::ShutdownEvents() const {

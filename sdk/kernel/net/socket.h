@@ -89,17 +89,24 @@ class Socket : public File {
   class Patience {
    public:
     Patience(Socket& socket, Nanoseconds timeout, int flags)
-        : socket_(socket), timeout_((flags & MSG_DONTWAIT) != 0 ? 0 : timeout) {}
+        : socket_(socket),
+          timeout_((flags & MSG_DONTWAIT) != 0 ? 0 : timeout),
+          peeks_((flags & MSG_PEEK) != 0) {}
 
     bool blocks() const { return timeout_ != 0 && !socket_.nonblocking(); }
 
     // Returns 0 to try again, -EAGAIN, kRestart, or -EINTR: a call with a timeout never restarts.
-    long Wait(Events events, const char* purpose);
+    // With `room`, the line for room in another socket, a turn in that also ends the wait.
+    long Wait(Events events, const char* purpose, WaitLine* room = nullptr);
 
    private:
+    long Sleep(Events events, const char* purpose, WaitLine* room);
+
     Socket& socket_;
     Nanoseconds timeout_;
     Nanoseconds deadline_ = kNever;
+    bool peeks_;
+    WaitLine::Place place_;
   };
 
   Socket(int family, int type, int protocol);
@@ -136,6 +143,7 @@ class Socket : public File {
   uint8_t type_;
   uint8_t protocol_;
   uint32_t inode_;
+  WaitLine receiving_ = LineFor(kReadable);
 };
 
 // Finds the socket of a descriptor. Returns 0, -EBADF or -ENOTSOCK.

@@ -49,7 +49,7 @@ long TcpSocket::TakeConnection(Ref<TcpSocket>& connection) {
   return 0;
 }
 
-bool TcpSocket::Admit() {
+void TcpSocket::Admit(bool notifies) {
   const int before = admitted_count_;
   Ref<TcpSocket> connection;
   // As on Linux, one connection more may wait than the backlog says.
@@ -61,10 +61,9 @@ bool TcpSocket::Admit() {
     connection->Retain();
     admitted_.PushBack(*connection);
     ++admitted_count_;
+    if (notifies) waiters().Notify(kReadable);
   }
-  if (admitted_count_ == before) return false;
-  UpdateBacklog();
-  return true;
+  if (admitted_count_ != before) UpdateBacklog();
 }
 
 Ref<TcpSocket> TcpSocket::PopAdmitted() {
@@ -116,7 +115,7 @@ Events TcpSocket::ListenerReadiness(Events interest) {
   if ((interest & kReadable) == 0) return 0;
   if ((interest & kEdges) != 0) {
     reads_ahead_ = true;
-    if (InputEvent().Check()) Admit();
+    if (InputEvent().Check()) Admit(false);
     return admitted_count_ > 0 ? kReadable : 0;
   }
   return admitted_count_ > 0 || host_has_input_ || InputEvent().Check() ? kReadable : 0;

@@ -31,8 +31,8 @@ void TcpSocket::InputArrived() {
     waiters().Notify(kReadable);
   } else if (state_ == State::kConnected) {
     waiters().Notify(ReadAhead(SIZE_MAX));
-  } else if (Admit()) {
-    waiters().Notify(kReadable);
+  } else {
+    Admit(true);
   }
 }
 
@@ -189,7 +189,7 @@ void TcpSocket::Describe(tcp_info& info) {
   info.tcpi_snd_mss = info.tcpi_rcv_mss = 536;
   info.tcpi_snd_cwnd = 10;
   if (IsListening()) {
-    if (state_ == State::kListening && Admit()) waiters().Notify(kReadable);
+    if (state_ == State::kListening) Admit(true);
     info.tcpi_state = TCP_LISTEN;
     info.tcpi_unacked = static_cast<uint32_t>(admitted_count_);
     info.tcpi_sacked = static_cast<uint32_t>(backlog_);

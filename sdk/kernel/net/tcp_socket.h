@@ -58,8 +58,9 @@ class TcpSocket final : public InetSocket, public ListNode<TcpSocket> {
 
   // Listening
   long TakeConnection(Ref<TcpSocket>& connection);
-  // Reads ahead: takes the host's connections into admitted_. Returns whether there were any.
-  bool Admit();
+  // Reads ahead: takes the host's connections into admitted_. Each gets a notification of its
+  // own, if any, so that each wakes one exclusive waiter.
+  void Admit(bool notifies);
   Ref<TcpSocket> PopAdmitted();
   void ResetAdmitted();
   // Tells the host how many connections may wait there, besides the admitted ones.

@@ -136,15 +136,13 @@ bool UdpSocket::IsFull() const {
   return kept_size_ >= static_cast<size_t>(options_.Get(SOL_SOCKET, SO_RCVBUF, kDefaultBufferSize));
 }
 
-Events UdpSocket::ReadAhead() {
-  Events news = 0;
+void UdpSocket::ReadAhead(bool notifies) {
   while (!IsFull()) {
     const Events taken = TakeOne();
-    news |= taken;
+    if (notifies) waiters().Notify(taken);
     if (taken == POLLERR) input_event_.Arm();
     if (taken != kReadable) break;
   }
-  return news;
 }
 
 void UdpSocket::DropFirst() {
@@ -153,14 +151,21 @@ void UdpSocket::DropFirst() {
   delete kept;
 }
 
-void UdpSocket::InputArrived() { waiters().Notify(reads_ahead_ ? ReadAhead() : kReadable); }
+void UdpSocket::InputArrived() {
+  if (reads_ahead_) return ReadAhead(true);
+  waiters().Notify(kReadable);
+}
 
 Events UdpSocket::Readiness(Events interest) {
   // An error can only be seen by receiving, so a waiter that does not receive needs reading ahead.
   const bool looks_ahead = (interest & kEdges) != 0 || (interest & (kReadable | kWritable)) == 0;
   reads_ahead_ |= looks_ahead;
   if (host_.has_streams() && (looks_ahead || kept_.empty()) && !IsFull() && input_event_.Check()) {
-    reads_ahead_ ? ReadAhead() : TakeOne();
+    if (reads_ahead_) {
+      ReadAhead(false);
+    } else {
+      TakeOne();
+    }
   }
   return ShutdownEvents() | kWritable | (kept_.empty() ? 0 : kReadable);
 }

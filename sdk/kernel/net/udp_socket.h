@@ -49,7 +49,8 @@ class UdpSocket final : public InetSocket {
   // Takes one datagram or error from the host. Returns the events to notify, or 0 if none was
   // there.
   Events TakeOne();
-  Events ReadAhead();
+  // Each datagram gets a notification of its own, if any, so that each wakes one exclusive waiter.
+  void ReadAhead(bool notifies);
   bool IsFull() const;
   void DropFirst();
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/hash_table.h"
 #include "fs/socket_file.h"
 #include "net/unix_socket.h"
 #include "system_call.h"
@@ -16,7 +17,8 @@ constexpr size_t kNameOffset = offsetof(sockaddr_un, sun_path);
 // An automatic name is a zero and this many hexadecimal digits.
 constexpr size_t kAutomaticDigits = 5;
 
-constinit List<UnixSocket, UnixSocket> bound_sockets;
+constinit HashTable<UnixSocket, UnixSocket::HashOfName, UnixSocket> bound_sockets;
+constinit size_t bound_count = 0;
 constinit uint32_t last_automatic_name = 0;
 
 // An abstract name has all the bytes of the address; a path ends at the first zero.
@@ -31,10 +33,33 @@ long ParseName(const SocketAddress& address, std::string_view& name) {
   return 0;
 }
 
+uint32_t HashOf(const FileId& file) { return static_cast<uint32_t>(file.inode); }
+
+// FNV-1a.
+uint32_t HashOf(std::span<const char> name) {
+  uint32_t hash = 2'166'136'261;
+  for (const char letter : name) hash = (hash ^ static_cast<uint8_t>(letter)) * 16'777'619;
+  return hash;
+}
+
 }  // namespace
 
+uint32_t UnixSocket::HashOfName(const UnixSocket& socket) {
+  return socket.file_ ? HashOf(*socket.file_) : HashOf(socket.self_->name);
+}
+
+void UnixSocket::Register() {
+  bound_sockets.Reserve(++bound_count);
+  bound_sockets.Add(*this);
+}
+
+void UnixSocket::Unregister() {
+  if (linked()) --bound_count;
+  Unlink();
+}
+
 UnixSocket* UnixSocket::FindAbstract(std::span<const char> name) const {
-  for (UnixSocket& socket : bound_sockets) {
+  for (UnixSocket& socket : bound_sockets.BucketOf(HashOf(name))) {
     const Vector<char>& own = socket.self_->name;
     if (socket.type() == type() && std::equal(own.begin(), own.end(), name.begin(), name.end())) {
       return &socket;
@@ -52,9 +77,9 @@ long UnixSocket::Find(const SocketAddress& address, Ref<Endpoint>& found) const 
   } else {
     FileId file;
     RETURN_IF_ERROR(FindSocketFile(name, file));
-    // The newest comes first, in case a removed file's number was given out again.
-    for (const UnixSocket& socket : bound_sockets) {
-      if (match == nullptr && socket.file_ == file) match = &socket;
+    // The newest counts, in case a removed file's number was given out again.
+    for (const UnixSocket& socket : bound_sockets.BucketOf(HashOf(file))) {
+      if (socket.file_ == file) match = &socket;
     }
   }
   if (match == nullptr) return -ECONNREFUSED;
@@ -73,7 +98,7 @@ long UnixSocket::Autobind() {
     }
     if (FindAbstract(name) != nullptr) continue;
     self_->name = Vector<char>(name, name + sizeof name);
-    bound_sockets.PushFront(*this);
+    Register();
     return 0;
   }
   return -ENOSPC;
@@ -100,7 +125,7 @@ long UnixSocket::Bind(const SocketAddress& address) {
   }
   self_->name = Vector<char>(name.size() + (is_path ? 1 : 0));
   std::memcpy(self_->name.data(), name.data(), name.size());
-  bound_sockets.PushFront(*this);
+  Register();
   return 0;
 }
 

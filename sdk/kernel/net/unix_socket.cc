@@ -31,7 +31,7 @@ UnixSocket::UnixSocket(int type)
 }
 
 UnixSocket::~UnixSocket() {
-  ListNode<UnixSocket>::Unlink();
+  Unregister();
   relay_.Unlink();
   self_->socket = nullptr;
   self_->room.Notify();
@@ -59,6 +59,11 @@ bool UnixSocket::MaySendTo(const UnixSocket& receiver) const {
 
 bool UnixSocket::IsFullFor(const UnixSocket& sender) const {
   return peer() != &sender && queued_ > backlog_;
+}
+
+bool UnixSocket::AnswersSenders(void* endpoint, Events) {
+  const UnixSocket* const socket = static_cast<Endpoint*>(endpoint)->socket;
+  return socket == nullptr || socket->input_shut_ || socket->queued_ <= socket->backlog_;
 }
 
 void UnixSocket::SetDatagramPeer(Ref<Endpoint> peer_endpoint) {
@@ -97,9 +102,7 @@ long UnixSocket::Connect(const SocketAddress& address) {
     RETURN_IF_ERROR(Find(address, found));
     if (!found->socket->listening_ || found->socket->input_shut_) return -ECONNREFUSED;
     if (!found->socket->IsFullFor(*this)) break;
-    TaskWaiter waiter;
-    found->room.Add(waiter);
-    RETURN_IF_ERROR(patience.Wait(kWritable, "room in a listener's backlog"));
+    RETURN_IF_ERROR(patience.Wait(kWritable, "room in a listener's backlog", &found->senders));
   }
   if (peer_) return -EISCONN;
   if (listening_) return -EINVAL;

@@ -42,7 +42,13 @@ class UnixSocket final : public Socket, public ListNode<UnixSocket> {
 
   const ucred& peer_credentials() const { return peer_credentials_; }
 
+  // For a bound socket: the hash of its file or its abstract name.
+  static uint32_t HashOfName(const UnixSocket& socket);
+
  private:
+  // Whether a sender to the endpoint would get room or an error.
+  static bool AnswersSenders(void* endpoint, Events events);
+
   struct Endpoint : RefCounted {
     UnixSocket* socket = nullptr;  // null once it is closed
     // The bytes of sun_path, with a path's final zero; empty for a socket without a name.
@@ -51,6 +57,8 @@ class UnixSocket final : public Socket, public ListNode<UnixSocket> {
     size_t in_flight = 0;
     // Notified when the socket's queue gets shorter, or takes no more.
     WaitQueue room;
+    // The threads that wait for it to connect or to send a datagram.
+    WaitLine senders{room, kAllEvents, AnswersSenders, this};
   };
 
   // Data, or for a listener a connection that waits to be accepted.
@@ -80,6 +88,8 @@ class UnixSocket final : public Socket, public ListNode<UnixSocket> {
   UnixSocket* peer() const { return peer_ ? peer_->socket : nullptr; }
 
   // Names
+  void Register();
+  void Unregister();
   long Autobind();
   long AutobindForCredentials();
   UnixSocket* FindAbstract(std::span<const char> name) const;

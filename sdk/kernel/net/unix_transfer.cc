@@ -154,9 +154,9 @@ long UnixSocket::SendPacket(IoVector& vector, const OutgoingMessage& message,
   for (;;) {
     if (error_ != 0) return ReportError();
     if (output_shut_) return -EPIPE;
-    TaskWaiter waiter;
+    Ref<Endpoint> target;
     if (self_->in_flight < send_buffer_size()) {
-      Ref<Endpoint> target = peer_;
+      target = peer_;
       if (destination != nullptr) RETURN_IF_ERROR(Find(*destination, target));
       if (!target) return -ENOTCONN;
       UnixSocket* const receiver = target->socket;
@@ -170,10 +170,12 @@ long UnixSocket::SendPacket(IoVector& vector, const OutgoingMessage& message,
         RETURN_IF_ERROR(NewMessage(vector, size, rights, *receiver));
         return static_cast<long>(size);
       }
-      if (receiver == peer()) target->room.Add(relay_);
-      target->room.Add(waiter);
+      // After EAGAIN, edge-triggered waiters expect a notification.
+      if (receiver == peer() && (!patience.blocks() || options_.send_timeout != kNever))
+        target->room.Add(relay_);
     }
-    RETURN_IF_ERROR(patience.Wait(kWritable, "room to send a datagram"));
+    RETURN_IF_ERROR(
+        patience.Wait(kWritable, "room to send a datagram", target ? &target->senders : nullptr));
   }
 }
 

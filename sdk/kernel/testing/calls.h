@@ -52,6 +52,7 @@ class TestThread : private host::ThreadStart {
   }
 
   bool ended() const { return ended_; }
+  bool blocked() const { return task_.blocked; }
 
  private:
   static void Run(ThreadStart* start) {

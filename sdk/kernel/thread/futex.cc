@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "base/list.h"
+#include "base/hash_table.h"
 #include "base/time.h"
 #include "host/clock.h"
 #include "mm/futex_key.h"
@@ -43,15 +43,15 @@ struct FutexWaiter : ListNode<> {
   Thread& thread = CurrentThread();
 };
 
-constexpr int kBucketBits = 6;
-// Without the braces, g++ 12 gives all lists the address of the first.
-constinit List<FutexWaiter> buckets[1 << kBucketBits] = {};
-
-List<FutexWaiter>& BucketOf(const FutexKey& key) {
-  // Words on the stacks of threads differ only in their high bits.
-  const auto mixed = static_cast<uint32_t>(key.offset + reinterpret_cast<uintptr_t>(key.object));
-  return buckets[mixed * 0x9e37'79b1U >> (32 - kBucketBits)];
+uint32_t HashOf(const FutexKey& key) {
+  return static_cast<uint32_t>(key.offset + reinterpret_cast<uintptr_t>(key.object));
 }
+
+uint32_t HashOfWaiter(const FutexWaiter& waiter) { return HashOf(waiter.key); }
+
+constinit HashTable<FutexWaiter, HashOfWaiter> futex_waiters;
+
+List<FutexWaiter>& BucketOf(const FutexKey& key) { return futex_waiters.BucketOf(HashOf(key)); }
 
 FutexWaiter* FirstWaiter(UserAddress address) {
   const FutexKey key = KeyOfFutex(address);
@@ -99,7 +99,7 @@ struct Timeout {
 
 long Sleep(UserAddress address, uint32_t bits, Timeout timeout, const char* purpose) {
   FutexWaiter waiter(address, bits);
-  BucketOf(waiter.key).PushBack(waiter);
+  futex_waiters.Add(waiter);
   for (;;) {
     const long result = Block(timeout.Deadline(), purpose);
     if (!waiter.linked()) return 0;
@@ -130,7 +130,7 @@ long Requeue(UserAddress from, int wakes, int moves, UserAddress to) {
     moving.PushBack(waiter);
     ++moved;
   }
-  while (FutexWaiter* const waiter = moving.front()) BucketOf(target).PushBack(*waiter);
+  while (FutexWaiter* const waiter = moving.front()) futex_waiters.Add(*waiter);
   return woken + moved;
 }
 
@@ -239,7 +239,7 @@ bool WaitWithoutLock(Word word, int operation, uint32_t expected, uint32_t bits)
   uint32_t value = 0;
   if (bits == 0 || word.Read(value) < 0 || value != expected) return false;
   FutexWaiter waiter(word.address(), bits);
-  BucketOf(waiter.key).PushBack(waiter);
+  futex_waiters.Add(waiter);
   current_task->purpose = PurposeOf(operation);
   return thread_hooks->sleep_without_lock(*current_task) && !waiter.linked();
 }
@@ -256,6 +256,8 @@ long TryWithoutLock(long address, long operation, long value, long /*time*/, lon
 long Succeed(const long*) { return 0; }
 
 }  // namespace
+
+void ReserveFutexWaiters(size_t count) { futex_waiters.Reserve(count); }
 
 int WakeFutex(UserAddress address, int most, uint32_t bits) {
   int woken = 0;

@@ -24,6 +24,9 @@ int WakeFutex(UserAddress address, int most, uint32_t bits = kAnyFutexBit);
 // Marks the futexes in an exiting thread's robust list as abandoned, and wakes a waiter of each.
 void ReleaseRobustFutexes(const Thread& thread);
 
+// Keeps futexes fast while this many threads wait.
+void ReserveFutexWaiters(size_t count);
+
 }  // namespace kernel
 
 #endif  // BACKTAB_KERNEL_THREAD_FUTEX_H_

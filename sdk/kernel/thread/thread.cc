@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/hash_table.h"
 #include "host/clock.h"
 #include "process/placement.h"
 #include "process/process.h"
@@ -16,9 +17,22 @@ constexpr int kIdLimit = 1 << 22;
 
 constinit int last_id = kFirstProcessId;
 
-Thread* FindIn(Process& process, int id) {
-  for (Thread& thread : process.threads) {
-    if (thread.id == id) return &thread;
+uint32_t IdOf(const Thread::IdEntry& entry) { return static_cast<uint32_t>(entry.thread->id); }
+
+// Main threads are found through their processes, since a thread takes that id in exec.
+constinit HashTable<Thread::IdEntry, IdOf> other_threads;
+// Those of all processes.
+constinit size_t live_threads = 1;
+
+// Null if it has exited. It is the oldest thread, and so the first.
+Thread* FindMainThread(Process& process) {
+  Thread* const first = process.threads.front();
+  return first != nullptr && first->id == process.id ? first : nullptr;
+}
+
+Thread* FindOtherThread(int id) {
+  for (const Thread::IdEntry& entry : other_threads.BucketOf(static_cast<uint32_t>(id))) {
+    if (entry.thread->id == id) return entry.thread;
   }
   return nullptr;
 }
@@ -50,14 +64,18 @@ List<Thread, Thread>& Threads() { return CurrentProcess().threads; }
 
 int ThreadCount() { return CurrentProcess().thread_count; }
 
-Thread* FindOwnThread(int id) { return id == 0 ? &CurrentThread() : FindIn(CurrentProcess(), id); }
+Thread* FindOwnThread(int id) {
+  if (id == 0) return &CurrentThread();
+  Process& process = CurrentProcess();
+  Thread* const thread = id == process.id ? FindMainThread(process) : FindOtherThread(id);
+  return thread != nullptr && &thread->process == &process ? thread : nullptr;
+}
 
 Thread* FindThread(int id) {
   if (id == 0) return &CurrentThread();
-  for (Process* const process : Processes()) {
-    if (Thread* const thread = FindIn(*process, id)) return thread;
-  }
-  return nullptr;
+  if (Thread* const thread = FindOtherThread(id)) return thread;
+  Process* const process = FindProcess(id);
+  return process != nullptr ? FindMainThread(*process) : nullptr;
 }
 
 ZombieThread::ZombieThread(const Thread& original) : thread(original.process, task, original.id) {
@@ -69,7 +87,7 @@ ZombieThread::ZombieThread(const Thread& original) : thread(original.process, ta
 }
 
 Thread& MainThreadOf(Process& process) {
-  return process.zombie_thread ? process.zombie_thread->thread : *FindIn(process, process.id);
+  return process.zombie_thread ? process.zombie_thread->thread : *FindMainThread(process);
 }
 
 Thread* FindThreadOrZombie(int id) {
@@ -118,13 +136,20 @@ void AddThread(Thread& thread) {
   keep_zombie = KeepZombie;
   thread.process.threads.PushBack(thread);
   ++thread.process.thread_count;
+  ReserveFutexWaiters(++live_threads);
+  if (thread.id == thread.process.id) return;
+  other_threads.Reserve(live_threads);
+  thread.id_entry.thread = &thread;
+  other_threads.Add(thread.id_entry);
 }
 
 void RetireThread() {
   Thread& thread = CurrentThread();
   if (thread.id == thread.process.id) keep_zombie(thread);
   --thread.process.thread_count;
+  --live_threads;
   thread.Unlink();
+  thread.id_entry.Unlink();
   SetSignalMask(thread, ~SignalSet{0});
   thread.signals.queue.Discard(~SignalSet{0});
   ReleaseRobustFutexes(thread);

@@ -59,6 +59,11 @@ struct Thread : ListNode<Thread> {
   UserAddress exit_word = 0;
   UserAddress robust_list = 0;
   ThreadSignals signals;
+
+  // Its entry in the table that FindThread searches.
+  struct IdEntry : ListNode<> {
+    Thread* thread = nullptr;
+  } id_entry;
 };
 
 // What remains of a main thread that has exited, until its process is reaped. It is in no list.

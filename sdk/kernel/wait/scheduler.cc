@@ -67,7 +67,7 @@ long Block(Nanoseconds deadline, const char* purpose, Interruptible interruptibl
     } else {
       WaitForHost(task);
     }
-  } while (task.stopped && heeds_signals);
+  } while (task.stopped && heeds_signals && !task.has_turn);
   if (timeout.expired()) return -ETIMEDOUT;
   return heeds_signals && task.interrupted ? kRestart : 0;
 }

@@ -32,6 +32,9 @@ struct Task {
   // then; and whether its process is stopped, so that no interruptible wait ends.
   bool killed = false;
   bool stopped = false;
+  // Whether a WaitLine has woken it in place of other threads. Block then returns even if the
+  // process has been stopped since.
+  bool has_turn = false;
   // Whether it is in a system call; not while it runs a signal handler.
   bool in_kernel = false;
   // See CpuTime.

@@ -16,20 +16,24 @@ bool WakeTask(Waiter& waiter, Events) {
 TaskWaiter::TaskWaiter(Events wanted) : Waiter(WakeTask, wanted), task(*current_task) {}
 
 WaitQueue::~WaitQueue() {
-  while (Waiter* const waiter = waiters_.PopFront()) waiter->callback(*waiter, kQueueDestroyed);
+  while (Waiter* const waiter = (waiters_.empty() ? exclusive_ : waiters_).PopFront()) {
+    waiter->callback(*waiter, kQueueDestroyed);
+  }
 }
 
 bool WaitQueue::NotifyWaiters(Events events) {
   bool woke = false;
-  bool woke_exclusive = false;
   for (Waiter& waiter : waiters_) {
-    const bool exclusive = waiter.exclusive;
-    if ((waiter.interest & events) == 0 || (exclusive && woke_exclusive)) continue;
-    if (!waiter.callback(waiter, events)) continue;
-    woke = true;
-    woke_exclusive = woke_exclusive || exclusive;
+    if ((waiter.interest & events) != 0 && waiter.callback(waiter, events)) woke = true;
   }
-  return woke;
+  return NotifyExclusive(events) || woke;
+}
+
+bool WaitQueue::NotifyExclusive(Events events) {
+  for (Waiter& waiter : exclusive_) {
+    if ((waiter.interest & events) != 0 && waiter.callback(waiter, events)) return true;
+  }
+  return false;
 }
 
 long WaitQueue::Wait(Events events, Nanoseconds deadline, const char* purpose,
@@ -41,7 +45,10 @@ long WaitQueue::Wait(Events events, Nanoseconds deadline, const char* purpose,
 
 void Mutex::Acquire() {
   while (held_) {
-    waiters_.Wait(kAllEvents, kNever, "another thread's call on a file", Interruptible::kNo);
+    TaskWaiter waiter;
+    waiter.exclusive = true;
+    waiters_.Add(waiter);
+    Block(kNever, "another thread's call on a file", Interruptible::kNo);
   }
   held_ = true;
 }

@@ -27,7 +27,7 @@ struct Waiter : ListNode<> {
   Callback callback;
   Events interest;
   // Of the exclusive waiters, a notification reaches only those up to the first that wakes a
-  // thread.
+  // thread. Set it before Add. Threads that may leave an event to others use wait/wait_line.h.
   bool exclusive = false;
 };
 
@@ -42,13 +42,16 @@ class WaitQueue {
   constexpr WaitQueue() = default;
   ~WaitQueue();
 
-  bool empty() const { return waiters_.empty(); }
-  void Add(Waiter& waiter) { waiters_.PushBack(waiter); }
+  bool empty() const { return waiters_.empty() && exclusive_.empty(); }
+  void Add(Waiter& waiter) { (waiter.exclusive ? exclusive_ : waiters_).PushBack(waiter); }
 
   // Calls the waiters that are interested in any of the events. Returns whether a thread woke.
   bool Notify(Events events = kAllEvents & ~kQueueDestroyed) {
     return !empty() && NotifyWaiters(events);
   }
+
+  // The same for the exclusive waiters alone.
+  bool NotifyExclusive(Events events);
 
   // Blocks until one of the events is notified; results as for Block.
   long Wait(Events events, Nanoseconds deadline, const char* purpose,
@@ -58,6 +61,7 @@ class WaitQueue {
   bool NotifyWaiters(Events events);
 
   List<Waiter> waiters_;
+  List<Waiter> exclusive_;
 };
 
 // A lock for what must stay consistent across a Block or an Unlocked, such as a file's position.
