@@ -2,10 +2,13 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { testHost } from '../../host/testing/hosts.ts';
 import { Stack } from '../stack.ts';
+import { endStreams } from './directions.ts';
 import { type ByteConnection, type ByteListener, connect, listen } from './streams.ts';
 import { defaultTcpOptions } from '../tcp/options.ts';
 import { memoryNetwork, type TestNetwork } from '../testing/placements.ts';
 import { bytesOf, limited, netError, textOf, timeout, turns, until } from '../testing/sockets.ts';
+
+const LARGE = 8 << 20;
 
 async function textFrom(readable: ReadableStream<Uint8Array>): Promise<string> {
   const chunks: Uint8Array[] = [];
@@ -92,6 +95,48 @@ suite('Connections as streams', { timeout }, () => {
     await assert.rejects(textFrom(far.readable), netError('ECONNRESET'));
     await assert.rejects(far.closed, netError('ECONNRESET'));
     await assert.rejects(near.closed, netError('ECONNABORTED'));
+  });
+
+  /** Sends more than the buffers hold, and resolves when the write is blocked. */
+  const blockedWriter = async ({ writable }: ByteConnection) => {
+    const writer = writable.getWriter();
+    const writing = writer.write(new Uint8Array(LARGE));
+    await turns(50);
+    assert.equal(writer.desiredSize, 0);
+    return { writer, writing };
+  };
+
+  for (const side of ['connecting', 'accepted']) {
+    paired(`reset when a blocked write of the ${side} end is aborted`, async ({ near, far }) => {
+      const [sender, receiver] = side === 'connecting' ? [near, far] : [far, near];
+      const { writer, writing } = await blockedWriter(sender);
+      const reason = new Error('deadline');
+      await Promise.all([writer.abort(reason), assert.rejects(writing, reason)]);
+      await assert.rejects(sender.closed, netError('ECONNABORTED'));
+      await assert.rejects(textFrom(receiver.readable), netError('ECONNRESET'));
+    });
+  }
+
+  paired('reset when a write blocks after the abort', async ({ near, far }) => {
+    const writer = await writerAfter(near, 'first');
+    const writing = writer.write(new Uint8Array(LARGE));
+    await Promise.all([writer.abort(), assert.rejects(writing, { name: 'AbortError' })]);
+    await assert.rejects(textFrom(far.readable), netError('ECONNRESET'));
+  });
+
+  paired('deliver a blocked write before the end of the stream', async ({ near, far }) => {
+    (await blockedWriter(near)).writer.releaseLock();
+    endStreams(near.readable, near.writable);
+    assert.equal((await textFrom(far.readable)).length, LARGE);
+    await near.closed;
+  });
+
+  paired('abort a close that waits for a blocked write', async ({ near, far }) => {
+    const { writer, writing } = await blockedWriter(near);
+    writer.releaseLock();
+    endStreams(near.readable, near.writable);
+    await Promise.all([near.writable.abort(), assert.rejects(writing, { name: 'AbortError' })]);
+    await assert.rejects(textFrom(far.readable), netError('ECONNRESET'));
   });
 
   paired('let the peer go on after reading was cancelled', async ({ near, far }) => {

@@ -1,4 +1,5 @@
 import { isBlob, loadBytes, viewOf } from '../../bytes.ts';
+import { abortable } from '../../host/abortable.ts';
 import { parseAddress, type SocketAddress } from '../address.ts';
 import { Directions } from './directions.ts';
 import { NetError } from '../errors.ts';
@@ -142,9 +143,9 @@ class StreamsOfSocket implements ByteConnection {
       { highWaterMark: 0 },
     );
     this.writable = new WritableStream({
-      write: (chunk) =>
+      write: (chunk, { signal }) =>
         this.#directions.watch(async () =>
-          this.#write(isBlob(chunk) ? await loadBytes(chunk) : bytesIn(chunk)),
+          this.#write(isBlob(chunk) ? await loadBytes(chunk) : bytesIn(chunk), signal),
         ),
       close: () =>
         this.#directions.watch(() => {
@@ -153,10 +154,7 @@ class StreamsOfSocket implements ByteConnection {
           connection.shutdownSend();
           this.#directions.ended();
         }),
-      abort: () => {
-        connection.reset('ECONNABORTED');
-        this.#directions.failed(new NetError('ECONNABORTED', 'the connection was aborted'));
-      },
+      abort: () => this.#abort(),
     });
     // Whoever neither reads nor writes is told too; what has arrived can still be read.
     untilReady(connection.lost)
@@ -193,14 +191,32 @@ class StreamsOfSocket implements ByteConnection {
     }
   }
 
-  async #write(bytes: Uint8Array): Promise<void> {
+  async #write(bytes: Uint8Array, signal: AbortSignal): Promise<void> {
     const connection = this.#connection;
     for (let start = 0; start < bytes.length;) {
-      await untilReady(connection.writable);
+      await this.#untilWritable(signal);
       const end = Math.min(start + connection.sendable(), bytes.length);
       connection.send(bytes.subarray(start, end));
       start = end;
     }
+  }
+
+  /** A stream calls `abort` only after the write in flight, so a blocked write has to watch the signal. */
+  async #untilWritable(signal: AbortSignal): Promise<void> {
+    const { writable } = this.#connection;
+    if (writable.ready()) return;
+    try {
+      await abortable(untilReady(writable), signal);
+    } catch (reason) {
+      // A failed write only closes the socket, and the peer would take the cut stream for a whole one.
+      this.#abort();
+      throw reason;
+    }
+  }
+
+  #abort(): void {
+    this.#connection.reset('ECONNABORTED');
+    this.#directions.failed(new NetError('ECONNABORTED', 'the connection was aborted'));
   }
 }
 
