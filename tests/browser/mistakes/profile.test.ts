@@ -14,7 +14,10 @@ after(() => server.stop());
 /** Scripts for a build that has SQLite on by default, and for the flags of 0.3.0, which do not choose. */
 const on = 'IdbSqliteOnDiskRollout:stage/UseSqliteForNewStores';
 const onByDefault = `[[ $* == *IdbSqlite* ]] || set -- --enable-features=${on} "\${@/#--enable-features=/--enable-features=${on},}"`;
-const released = `set -- "\${@/${on.replace('/', '\\/')}/}"; set -- "\${@/IdbSqliteOnDiskRollout/}"`;
+const released = `set -- "\${@/${on.replace('/', '\\/')}/}"; set -- "\${@/IdbSqliteOnDiskRollout/}"; set -- "\${@/IdbSqliteBackingStore/}"`;
+
+/** A script for a build that has only SQLite by default. As a default does, it yields to the flag. */
+const sqliteOnly = `[[ $* =~ --disable-features=[^\\ ]*IdbSqliteBackingStore ]] || set -- "\${@/#--enable-features=/--enable-features=IdbSqliteBackingStore,}"`;
 
 /** Resolves to the number of each visit, as IndexedDB counts them. */
 async function visits(t: TestContext, ...wrappers: string[]): Promise<unknown[]> {
@@ -54,4 +57,18 @@ test('a SQLite store of an earlier release opens in a build that has SQLite off'
 
 test('a new profile gets no SQLite store, which an earlier release would delete', async (t) => {
   assert.deepEqual(await visits(t, onByDefault, released), [1, 2]);
+});
+
+test('a LevelDB store survives a build that has only SQLite by default', async (t) => {
+  // The last visit shows that such a build deletes the store.
+  assert.deepEqual(await visits(t, '', sqliteOnly, '', `${released}\n${sqliteOnly}`), [1, 2, 3, 1]);
+});
+
+test('a SQLite store that such a build has made opens in every build', async (t) => {
+  assert.deepEqual(await visits(t, `${released}\n${sqliteOnly}`, sqliteOnly, ''), [1, 2, 3]);
+});
+
+test("a LevelDB store survives such a build beside another origin's SQLite store", async (t) => {
+  const addSqlite = 'mkdir "${0%/*}/profile/Default/IndexedDB/http_localhost_1"';
+  assert.deepEqual(await visits(t, '', addSqlite, sqliteOnly), [1, 2, 3]);
 });

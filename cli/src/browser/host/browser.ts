@@ -1,6 +1,6 @@
 import { launch, TargetType, type Browser, type Page } from 'puppeteer-core';
 import { browserEnvironment, type BrowserName } from '../browsers.ts';
-import { backendFlag } from './indexeddb-backend.ts';
+import { backendFlags } from './indexeddb-backend.ts';
 import { sandboxProblem } from './sandbox.ts';
 import { messageOf, ToolError } from '../../../../builder/errors.ts';
 import { thisPlatform } from '../../../../builder/platform.ts';
@@ -82,7 +82,7 @@ export async function launchBrowser(options: LaunchOptions): Promise<Browser> {
     browser: 'chrome',
     pipe: true,
     ignoreDefaultArgs: options.throttled === true ? unthrottledFlags : [],
-    args: [...chromiumFlags, backendFlag(options.directory), ...sandbox],
+    args: [...chromiumFlags, ...backendFlags(options.directory), ...sandbox],
   }).catch(async (error: unknown) => {
     const problem = sandbox.length === 0 ? await sandboxProblem(options.executable) : undefined;
     throw problem === undefined ? error : new ToolError(problem);

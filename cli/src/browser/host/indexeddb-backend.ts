@@ -5,22 +5,28 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-const FEATURE = 'IdbSqliteOnDiskRollout';
+const ROLLOUT = 'IdbSqliteOnDiskRollout';
+
+/** This feature takes precedence over the rollout's stage, and deletes LevelDB stores. */
+const SQLITE_ONLY = 'IdbSqliteBackingStore';
 
 /** The folder of a profile that has a folder for each origin's store. */
 export const storesOf = (profile: string): string => join(profile, 'Default/IndexedDB');
 
 /**
- * The flag that keeps a profile's stores. A profile without SQLite stays without it, because earlier releases
- * share the profile, and do not turn the feature on.
+ * The flags that keep a profile's stores. A profile without SQLite stays without it, because earlier releases
+ * share the profile, and do not turn the feature on. Puppeteer merges these lists with its own.
  */
-export function backendFlag(profile: string): string {
+export function backendFlags(profile: string): string[] {
   const stores = storesOf(profile);
   const entries = existsSync(stores) ? readdirSync(stores, { withFileTypes: true }) : [];
   const hasSqlite = entries.some(
     (each) => each.isDirectory() && !/\.(leveldb|blob)$/.test(each.name),
   );
   return hasSqlite
-    ? `--enable-features=${FEATURE}:stage/UseSqliteForNewStores`
-    : `--disable-features=${FEATURE}`;
+    ? [
+        `--disable-features=${SQLITE_ONLY}`,
+        `--enable-features=${ROLLOUT}:stage/UseSqliteForNewStores`,
+      ]
+    : [`--disable-features=${SQLITE_ONLY},${ROLLOUT}`];
 }
