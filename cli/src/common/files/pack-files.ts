@@ -6,6 +6,7 @@ import type { TarHeader } from 'modern-tar';
 import { packTar } from 'modern-tar/fs';
 import { startsAsProgram } from '../../../../shim/src/tool/files.ts';
 import { checkPackedPath } from './host-names.ts';
+import { leavesOut } from './special-files.ts';
 import { thisPlatform, type Platform } from '../../../../builder/platform.ts';
 
 /** A file or a tree, and its name in the archive. */
@@ -26,7 +27,8 @@ export function packDirectory(
   platform = thisPlatform(),
 ): Readable {
   return packTar(directory, {
-    filter: (path) => checkPackedPath(relative(directory, path), command),
+    filter: (path, stats) =>
+      !leavesOut(path, stats) && checkPackedPath(relative(directory, path), command),
     map: (header) => forLinux(header, (name) => join(directory, name), platform),
   });
 }
@@ -39,7 +41,10 @@ export function packFiles(files: readonly PackedFile[], platform = thisPlatform(
     // Trees of the same name are merged, and the last one wins.
     return trees.map(({ source }) => join(source, ...below)).findLast((path) => existsSync(path));
   };
-  return packTar([...files], { map: (header) => forLinux(header, sourceOf, platform) });
+  return packTar([...files], {
+    filter: (path, stats) => !leavesOut(path, stats),
+    map: (header) => forLinux(header, sourceOf, platform),
+  });
 }
 
 /** Where files have no modes, their contents decide which are executable, as for `--file`. */

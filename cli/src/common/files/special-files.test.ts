@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { newProfile, scratch, start, wasm } from '../../../tests/built-tool.ts';
+
+const tree = join(scratch, 'tree');
+mkdirSync(join(tree, 'sub'), { recursive: true });
+writeFileSync(join(tree, 'sub/file'), 'data');
+execFileSync('mkfifo', [join(tree, 'sub/pipe')]);
+const server = createServer().listen(join(tree, 'socket'));
+await once(server, 'listening');
+after(() => server.close());
+
+const inNode = ['--runtime', 'node', '--profile', newProfile()];
+
+/** Runs a command that must succeed, and name the tree's special files and these others. */
+async function assertNames(args: string[], ...others: string[]): Promise<void> {
+  const { status, err } = await start(args).result;
+  const expected = [...others, `"${tree}/socket" is a socket`, `"${tree}/sub/pipe" is a FIFO`];
+  assert.deepEqual(
+    err.trimEnd().split('\n').sort(),
+    expected.map((text) => `backtab: ${text}, so it is left out`).sort(),
+  );
+  assert.equal(status, 0);
+}
+
+test('image names the special files that it leaves out', async () => {
+  const image = join(scratch, 'tree.img');
+  await assertNames(['image', tree, image]);
+  assert.equal(execFileSync('tar', ['-tzf', image], { encoding: 'utf8' }), 'sub/\nsub/file\n');
+});
+
+test('disk cp names the special files that it leaves out', async () => {
+  const args = ['disk', 'cp', ...inNode, '-r', tree, '/dev/null', 'data:'];
+  await assertNames(args, '"/dev/null" is a device');
+});
+
+test('--dir names the special files that it leaves out, and does not wait for a FIFO', async () => {
+  const out = join(scratch, 'out');
+  const files = ['--dir', `/tree=${tree}`, '--out', `/tree=${out}`];
+  await assertNames(['run', ...inNode, ...files, wasm('carry'), '/tree/sub/file', '/copy']);
+  assert.deepEqual(readdirSync(out, { recursive: true }), ['sub', 'sub/file']);
+});
