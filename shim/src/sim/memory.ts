@@ -1,4 +1,5 @@
 /** Keeps the memory of a search bounded, in Node.js. */
+import { memoryLimit } from './memory-limit.ts';
 
 const MIB = 2 ** 20;
 
@@ -59,7 +60,7 @@ function exposeCollector(): Collector {
 }
 
 /**
- * How many jobs the machine has cores and memory for, or its cgroup.
+ * How many jobs the machine has cores and memory for, or its cgroups.
  *
  * @param most - the number that the search could use
  * @param nodes - the number of those in each run
@@ -74,7 +75,7 @@ export async function fittingJobs(
   const cores = Math.min(most, os.availableParallelism());
   // Other systems do not count their caches as free.
   const free = process.platform === 'linux' ? os.freemem() + process.memoryUsage.rss() : Infinity;
-  const bytes = Math.min(free, os.totalmem(), process.constrainedMemory() || Infinity);
+  const bytes = Math.min(free, memoryLimit());
   if (cores === 1 || bytes >= cores * nodes * AMPLE) return cores;
   const peak = (): number => 1024 * process.resourceUsage().maxRSS;
   const earlierPeak = peak();
