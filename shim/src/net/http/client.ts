@@ -101,14 +101,19 @@ export class HttpClient {
   }
 
   async #connect(origin: Origin, { signal, timeouts }: SendOptions): Promise<HttpConnection> {
-    const timeout = new AbortController();
+    const attempt = new AbortController();
     const stopTimer = afterTimeout(this.#host, timeouts?.connectMs, () => {
-      timeout.abort(new HttpError('connect-timeout', 'the server did not accept the connection'));
+      attempt.abort(new HttpError('connect-timeout', 'the server did not accept the connection'));
     });
+    // `AbortSignal.any` refuses the signal of jsdom or happy-dom.
+    const abort = (): void => attempt.abort(signal?.reason);
+    signal?.addEventListener('abort', abort);
+    if (signal?.aborted) abort();
     try {
-      const either = AbortSignal.any(signal ? [signal, timeout.signal] : [timeout.signal]);
-      return new HttpConnection(this.#host, await this.#connectSocket(origin, either), 'response');
+      const socket = await this.#connectSocket(origin, attempt.signal);
+      return new HttpConnection(this.#host, socket, 'response');
     } finally {
+      signal?.removeEventListener('abort', abort);
       stopTimer();
     }
   }

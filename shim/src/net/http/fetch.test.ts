@@ -70,6 +70,28 @@ fetchTest('a request may be a Request, and a response may be compressed', async 
   assert.equal((await fetch('http://localhost/204')).body, null);
 });
 
+fetchTest('a form is sent as the global fetch sends it', async (fetch, seen) => {
+  const form = new FormData();
+  form.append('a"\nb', 'é\r1\n2\r\n');
+  form.append('file', new File(['x\n'], 'c"\n.txt', { type: 'text/plain' }));
+  form.append('file', new Blob([]));
+  const neutral = (text: string, type: unknown): string =>
+    text.replaceAll(String(type).replace('multipart/form-data; boundary=', ''), 'B').trimEnd();
+  const text = await (await fetch('http://localhost/', { method: 'POST', body: form })).text();
+  const reference = new Response(form);
+  assert.equal(
+    neutral(text, valuesOf(seen[0]?.request.headers ?? [], 'content-type')),
+    neutral(await reference.text(), reference.headers.get('content-type')),
+  );
+});
+
+fetchTest("a body replaces a Request's own, and GET can have none", async (fetch) => {
+  const request = new Request('http://localhost/', { method: 'PUT', body: 'sent' });
+  const body = await request.arrayBuffer();
+  assert.equal(await (await fetch(request, { body })).text(), 'sent');
+  await assert.rejects(fetch('http://localhost/', { body: new Blob().stream() }), TypeError);
+});
+
 fetchTest(
   'a response streams while its request does, until the signal ends both',
   async (fetch, seen) => {

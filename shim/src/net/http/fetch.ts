@@ -4,6 +4,7 @@ import { HttpClient, type Connect } from './client.ts';
 import { codingsOf, decoded } from './codings.ts';
 import { asError, HttpError, isLoss } from './errors.ts';
 import { contentLengthOf, valuesOf, type HttpRequest, type HttpResponse } from './message.ts';
+import { encodeBody, ownBlob, type EncodedBody } from './request-body.ts';
 import { bodyFromStream, streamFromBody } from './web-streams.ts';
 
 /** The signature of `fetch`. */
@@ -36,11 +37,22 @@ export function createFetch(host: Host, connect: Connect): Fetch {
   return async (input, init = {}) => {
     const url = URL.parse(input instanceof Request ? input.url : input);
     if (url === null) throw new TypeError('fetch needs a whole URL, such as http://web:8080/path');
-    const stream = init.body instanceof ReadableStream ? init.body : undefined;
-    // Firefox would turn a stream into text.
-    const request = new Request(input, stream === undefined ? init : { ...init, body: null });
-    const { signal, redirect } = request;
-    let hop = await firstHop(request, init.headers, stream);
+    const encoded = await encodeBody(host, init.body);
+    // `Request` refuses the signal of jsdom or happy-dom.
+    const givenSignal = 'throwIfAborted' in Object(init.signal) ? init.signal : undefined;
+    const request = new Request(input, {
+      ...init,
+      // Spreading omits getters, as a `Request` has them.
+      ...(init.method !== undefined && { method: init.method }),
+      ...(init.redirect !== undefined && { redirect: init.redirect }),
+      ...(init.headers !== undefined && { headers: init.headers }),
+      ...(givenSignal && { signal: null }),
+      // An empty body replaces that of `input`, and is refused for GET and HEAD.
+      body: encoded === undefined ? (init.body ?? null) : new Uint8Array(),
+    });
+    const { redirect } = request;
+    const signal = givenSignal ?? request.signal;
+    let hop = await firstHop(request, init.headers, encoded);
     let sent = 0;
     const options = { signal, onsending: () => sent++ };
     try {
@@ -69,7 +81,7 @@ export function createFetch(host: Host, connect: Connect): Fetch {
 async function firstHop(
   request: Request,
   given: HeadersInit | undefined,
-  stream: ReadableStream | undefined,
+  encoded: EncodedBody | undefined,
 ): Promise<Hop> {
   const { method } = request;
   const headers = new Headers(request.headers);
@@ -77,10 +89,9 @@ async function firstHop(
   for (const [name, value] of new Headers(given)) headers.set(name, value);
   if (!headers.has('accept')) headers.set('accept', '*/*');
   headers.delete('transfer-encoding');
-  const isBodiless = method === 'GET' || method === 'HEAD';
-  if (isBodiless && stream !== undefined) throw new TypeError(`a ${method} request has no body`);
-  const blob = stream === undefined ? await request.blob() : undefined;
-  const body = stream ?? (blob?.size === 0 ? undefined : blob);
+  if (encoded?.type && !headers.has('content-type')) headers.set('content-type', encoded.type);
+  const content = encoded?.content ?? (await ownBlob(await request.blob()));
+  const body = content instanceof Blob && content.size === 0 ? undefined : content;
   return { url: new URL(request.url), method, headers, body };
 }
 
