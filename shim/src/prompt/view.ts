@@ -53,19 +53,40 @@ button:hover { border-color: currentColor; }
 #error:not(:empty) { max-height: 50%; padding: 8px 12px; border-left: 4px solid #e5484d; background: #e5484d1a; }
 `;
 
-const MARKUP = `<div id="frame" part="frame" role="group" aria-labelledby="label" lang="en">
-  <div id="bar" part="bar">
-    <b id="label"></b><span id="status" role="status"></span>
-    <span id="controls">
-      <label part="reader"><input id="reader" type="checkbox">Screen reader</label>
-      <button id="stop" part="button" aria-describedby="label" hidden>Stop</button>
-      <button id="start" part="button" aria-describedby="label">Start</button>
-    </span>
-  </div>
-  <div id="error" role="alert"></div>
-  <div id="preview" translate="no"></div>
-  <div id="terminal" translate="no" hidden></div>
-</div>`;
+function element(
+  tag: string,
+  attributes: Readonly<Record<string, string>>,
+  ...children: (Node | string)[]
+): HTMLElement {
+  const made = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
+  made.append(...children);
+  return made;
+}
+
+/** Not from markup, which a page that requires Trusted Types refuses. */
+function createFrame(): HTMLElement {
+  const button = { part: 'button', 'aria-describedby': 'label' };
+  const reader = element('input', { id: 'reader', type: 'checkbox' });
+  const controls = [
+    element('label', { part: 'reader' }, reader, 'Screen reader'),
+    element('button', { id: 'stop', ...button, hidden: '' }, 'Stop'),
+    element('button', { id: 'start', ...button }, 'Start'),
+  ];
+  const bar = [
+    element('b', { id: 'label' }),
+    element('span', { id: 'status', role: 'status' }),
+    element('span', { id: 'controls' }, ...controls),
+  ];
+  return element(
+    'div',
+    { id: 'frame', part: 'frame', role: 'group', 'aria-labelledby': 'label', lang: 'en' },
+    element('div', { id: 'bar', part: 'bar' }, ...bar),
+    element('div', { id: 'error', role: 'alert' }),
+    element('div', { id: 'preview', translate: 'no' }),
+    element('div', { id: 'terminal', translate: 'no', hidden: '' }),
+  );
+}
 
 /** The parts, by their IDs. */
 export type View = Readonly<
@@ -80,9 +101,9 @@ export function createView(host: HTMLElement): View {
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(STYLES);
   root.adoptedStyleSheets = [sheet];
-  root.innerHTML = MARKUP;
+  root.append(createFrame());
   const parts = Array.from(root.querySelectorAll('[id]'), (part) => [part.id, part]);
-  // cast: the markup has these IDs.
+  // cast: the frame has these IDs.
   const view = Object.fromEntries(parts) as View;
   // The page cannot see that the keys are for a text field, and would take "/" or an arrow as its hotkey.
   for (const type of ['keydown', 'keypress', 'keyup'] as const)
