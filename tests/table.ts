@@ -362,6 +362,8 @@ const browser = [
     'assumptions-sqlite',
     { needs, env: sqlite },
     slow('tests/assumptions/chromium', `${DISK}/store`),
+    // The power losses of the other tests are modelled, and rest on these flushes.
+    slow('tests/assumptions/flushes', `${DISK}/store`, { setup: ['strace'] }),
   ),
   node(
     'mistakes',
@@ -405,6 +407,11 @@ const browser = [
     slow('raft-wasm/jepsen', RAFTD),
     slow('raft-wasm/snapshot-in-tabs', RAFTD, { cores: 2, seconds: 60 }),
     long('raft-wasm/sustained-load', RAFTD, { cores: 2, seconds: 720 }),
+  ),
+  node(
+    'raftd-sqlite',
+    { ...durability, env: { ...sqlite, BACKTAB_TEST_BROWSER: 'chromium' } },
+    long('raft-wasm/jepsen', RAFTD),
   ),
   node('raftd-firefox', inFirefox, slow('raft-wasm/jepsen', RAFTD)),
   node(
@@ -589,6 +596,7 @@ const integration = [
     slow('tests/nodejs/disk-files', `${DISK} shim/src/nodejs`),
     slow('tests/nodejs/{fake-timers,mistakes,timeouts}', `${NODES} shim/src/nodejs`),
     slow('tests/nodejs/mistakes-of-tools', `${SERVERS} shim/src/{prompt,test-runners,tool}`),
+    slow('tests/nodejs/dom-imitations', `${NET}/http shim/src/nodejs`, { seconds: 40 }),
     slow('tests/nodejs/stack', 'shim/src/stack'),
     slow('tests/nodejs/{example,host-directory,stuck}', 'shim/src/nodejs', { ports: ['redis'] }),
     slow(
@@ -692,6 +700,10 @@ const byPort = (groups: NodeGroup[]): NodeGroup[] =>
   );
 
 const GALLERY = 'ports/{redis,leveldb,lmdb,libffi}/tests/* ports/sqlite/tests/{browser,programs}';
+
+/** The tests that kill a browser while a port writes, except PostgreSQL's. */
+const KILLED_PORTS = `ports/{etcd/tests/etcd,leveldb/tests/leveldb,lmdb/tests/lmdb,redis/tests/redis}
+  ports/{rocksdb/tests/rocksdb,sqlite/tests/browser}`;
 
 /** The folder of each upstream suite, the size of a release's sample, and the ports that it tests. */
 const suites = [
@@ -804,6 +816,14 @@ const ofPackages = [
       release('ports/postgres*/tests/*', `${SERVERS} ports/postgres`, {
         setup: ['postgres', 'gallery'],
       }),
+    ),
+  ),
+  byPort(
+    node(
+      'ports-sqlite',
+      { needs, setup: ['gallery'], env: sqlite },
+      release(KILLED_PORTS, DISK),
+      release('ports/postgres-18/tests/crash', DISK, { setup: ['postgres', 'gallery'] }),
     ),
   ),
   node(

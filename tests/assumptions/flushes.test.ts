@@ -1,12 +1,14 @@
 /** Which files the browsers flush, as strace shows. Killing a browser cannot reveal a missing flush. */
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { findBrowser } from '../../cli/src/browser/browsers.ts';
+import { storesOf } from '../../cli/src/browser/host/indexeddb-backend.ts';
 import { FILE_THRESHOLD } from '../../shim/src/disk/store/indexeddb/store.ts';
 import { assumption } from '../support/assumption.ts';
 import { KillableBrowser } from '../support/killable-browser.ts';
+import { usesSqlite } from '../support/profile.ts';
 import { requireProgram } from '../support/requirements.ts';
 import { createFile, putValue } from './storage.ts';
 
@@ -15,7 +17,7 @@ const STORE = 'shim/src/disk/store/indexeddb/store.ts';
 requireProgram('strace', 'strace');
 
 for (const [name, log, valueFile] of [
-  ['chromium', /\.leveldb\/\d+\.log>/, /\.blob\/.*\d>/],
+  ['chromium', usesSqlite ? /-wal>/ : /\.leveldb\/\d+\.log>/, /\.blob\/.*\d>/],
   ['firefox', /\/idb\/.*-wal>/, /\.files\/\d+>/],
 ] as const) {
   test(`the flushes of ${name}`, async (t) => {
@@ -44,6 +46,15 @@ for (const [name, log, valueFile] of [
       assert.match(flushed, log);
       assert.doesNotMatch(flushed, valueFile);
     });
+
+    if (name === 'chromium' && usesSqlite) {
+      await t.test(assumption("a large value is in SQLite's log too", STORE), async () => {
+        assert.match(await flushedBy(() => putValue(page, 1 << 20, 'strict')), log);
+        const logs = globSync(`${storesOf(browser.profile)}/*/*-wal`);
+        assert.ok(logs.some((path) => statSync(path).size > 1 << 20));
+      });
+      return;
+    }
 
     await t.test(assumption(`${name} flushes a large value before that log`, STORE), async () => {
       const flushed = await flushedBy(() => putValue(page, 1 << 20, 'strict'));

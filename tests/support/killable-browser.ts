@@ -1,4 +1,4 @@
-import { prepareProfile } from './profile.ts';
+import { checkBackend, prepareProfile } from './profile.ts';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -274,7 +274,11 @@ export class KillableBrowser {
   async stop(): Promise<void> {
     await this.kill();
     this.#server.stop();
-    rmSync(this.profile, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
+    try {
+      checkBackend(this.profile);
+    } finally {
+      rmSync(this.profile, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
+    }
   }
 }
 

@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import type { BrowserName } from '../../cli/src/browser/browsers.ts';
 import { backtabCommand } from '../../release/installed.ts';
+import { checkBackend, prepareProfile } from './profile.ts';
 
 /** The checkout's root; the test runner is started there. */
 export const root = resolve(import.meta.dirname, '../..');
@@ -100,6 +101,7 @@ export class Tool {
   constructor(browser: BrowserName) {
     this.browser = browser;
     this.profile = mkdtempSync(join(tmpdir(), 'backtab-e2e-'));
+    prepareProfile(join(this.profile, 'chromium'));
   }
 
   /** Starts `backtab run` on the profile; options come before the program. */
@@ -127,7 +129,11 @@ export class Tool {
   async dispose(): Promise<void> {
     for (const { child } of this.#started) child.kill('SIGHUP');
     await Promise.all(this.#started.map(({ finished }) => finished));
-    rmSync(this.profile, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
+    try {
+      checkBackend(join(this.profile, 'chromium'));
+    } finally {
+      rmSync(this.profile, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });
+    }
   }
 
   #track(running: Running): Running {
