@@ -1038,6 +1038,7 @@ const ofPackages = [
     withRedis,
     slow('tests/browser/prompt/element', 'shim/src/prompt'),
     slow('tests/browser/prompt/bundled', 'shim/src/prompt'),
+    slow('tests/browser/prompt/trusted-types', 'shim/src/{page,prompt}'),
   ),
   forEachPackage(
     'prompt',

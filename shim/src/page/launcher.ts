@@ -115,7 +115,7 @@ function launchWebWorker(
   addEventListener('pagehide', onPageHide);
   preparePage(node);
   return {
-    ports: originPorts(url),
+    ports: originPorts(url, script),
     adopt: preparePage,
     post: (message, transfer) => worker.postMessage(message, transfer),
     terminate() {

@@ -2,6 +2,7 @@ import { PortExchange, type PortBroker } from '../net/carrier/port.ts';
 import type { FoundPort, PortWish } from '../common/protocol.ts';
 import { foreignOriginOf } from '../hosting.ts';
 import { platform } from './platform.ts';
+import { scriptUrl } from './script-urls.ts';
 
 /** Connects what asks for a port in this page, nodes and the page itself. */
 export const pagePorts = new PortExchange();
@@ -15,12 +16,15 @@ const LASTING_MS = 100;
  */
 class OriginPorts implements PortBroker {
   readonly #script: string;
+  /** The user's `workerUrl`. */
+  readonly #given: URL | string | undefined;
   /** To the shared worker, once somebody needs it; null if there is none. */
   #shared: MessagePort | null | undefined;
   /** What other pages are asked for. */
   readonly #requests = new Map<string, (port: MessagePort) => void>();
 
-  constructor(script: string) {
+  constructor(script: string, given: URL | string | undefined) {
+    this.#given = given;
     this.#script = script;
   }
 
@@ -59,7 +63,10 @@ class OriginPorts implements PortBroker {
     // Pages cannot share a script of another origin, because each has a loader of its own.
     if (foreignOriginOf(this.#script) !== undefined) return null;
     try {
-      const { port } = new SharedWorker(this.#script, { type: 'module', name: 'backtab ports' });
+      const { port } = new SharedWorker(scriptUrl(this.#script, this.#given), {
+        type: 'module',
+        name: 'backtab ports',
+      });
       port.onmessage = ({ data }: MessageEvent<FoundPort>) => {
         const granted = this.#requests.get(data.channel);
         if (granted === undefined) data.port.close();
@@ -76,8 +83,8 @@ class OriginPorts implements PortBroker {
 const byScript = new Map<string, OriginPorts>();
 
 /** The ports of this page, by way of the script that its nodes run in. */
-export function originPorts(script: string): PortBroker {
+export function originPorts(script: string, given?: URL | string): PortBroker {
   let ports = byScript.get(script);
-  if (ports === undefined) byScript.set(script, (ports = new OriginPorts(script)));
+  if (ports === undefined) byScript.set(script, (ports = new OriginPorts(script, given)));
   return ports;
 }

@@ -1,4 +1,4 @@
-import { isTrustedUrl } from './web-worker.ts';
+import { scriptUrl } from './script-urls.ts';
 import { every } from '../host/clock.ts';
 import { foreignOriginOf, remedyFor, scriptProblem } from '../hosting.ts';
 import { isHostname, scriptsLocks, urlOf, type Site } from '../service-worker/sites.ts';
@@ -55,7 +55,7 @@ export async function openSite(site: Site, options: SiteOptions): Promise<string
   );
   const scope = new URL('node/', script).href;
   const registration = await container
-    .register(isTrustedUrl(options.workerUrl) ? options.workerUrl : script, { scope })
+    .register(scriptUrl(script.href, options.workerUrl), { scope })
     .catch(async (cause: unknown) => {
       const problem =
         foreignOriginOf(script.href) === undefined

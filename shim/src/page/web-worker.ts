@@ -2,15 +2,12 @@
 import { foreignOriginOf, remedyFor, scriptProblem } from '../hosting.ts';
 import { messageOf } from '../thrown.ts';
 import { hideCredentials, pageUrl, parseUrl } from '../urls.ts';
+import { scriptUrl } from './script-urls.ts';
 
 const REMEDY = "serve the package's worker.js, and pass its URL as the option workerUrl";
 
 const TRUSTED_REMEDY =
-  "the page requires Trusted Types, so serve the package's worker.js from the page's origin, and pass a TrustedScriptURL of it as the option workerUrl";
-
-/** Whether a location is a `TrustedScriptURL`, which must reach the browser unchanged. */
-export const isTrustedUrl = (given: URL | string | undefined): given is URL =>
-  Object.prototype.toString.call(given) === '[object TrustedScriptURL]';
+  "the page requires Trusted Types, so allow the policy backtab in its trusted-types and omit workerUrl, or pass a TrustedScriptURL of the package's worker.js as the option workerUrl";
 
 /** The error of a loader whose import has failed before the script ran. */
 const NOT_IMPORTED = 'cannot import the worker';
@@ -31,8 +28,7 @@ export function startWorker(given: URL | string | undefined, name: string): Work
   try {
     const script = workerScript(given);
     const entry = isOpaque || foreignOriginOf(script) === undefined ? script : loaderOf(script);
-    const isTrusted = entry === script && isTrustedUrl(given);
-    return new Worker(isTrusted ? given : entry, { type: 'module', name });
+    return new Worker(scriptUrl(entry, given), { type: 'module', name });
   } catch (cause) {
     const usual = /Trusted/.test(messageOf(cause)) ? TRUSTED_REMEDY : REMEDY;
     const remedy = isOpaque

@@ -18,7 +18,7 @@ async function open(t: TestContext, policy?: string) {
 }
 
 test('under Trusted Types, the advice works', async (t) => {
-  const page = await open(t, "require-trusted-types-for 'script'");
+  const page = await open(t, "require-trusted-types-for 'script'; trusted-types app");
   const message = await page.evaluate(withRuntime(`(await spawn({ ${options} }).exited).message`));
   assert.match(String(message), /Trusted Types.*TrustedScriptURL.*workerUrl/);
   const trusted = `trustedTypes.createPolicy('app', { createScriptURL: String }).createScriptURL('/shim/dist/worker.js')`;
