@@ -191,7 +191,7 @@ test('a failure file replays its run, and insists on the programs that it names'
   const text = new TextEncoder().encode('é');
   assert.deepEqual(await replay(bare, [text, program]), shrunk);
   await assert.rejects(replay(bare, [text, testProgram('ring')]), /needs program with the SHA-256/);
-  assert.throws(() => readFailureFile(whole.replace('"version": 4', '"version": 5')), /update/);
+  assert.throws(() => readFailureFile(whole.replace('"version": 5', '"version": 6')), /update/);
   assert.throws(() => readFailureFile(whole.slice(0, 999)), /damaged/);
 });
 

@@ -30,8 +30,9 @@ export class ClusterSite {
     }
   }
 
-  hasName(name: string): boolean {
-    return this.#hostname?.kind === 'name' && this.#hostname.name === name;
+  /** Undefined if the site has an address instead. */
+  get name(): string | undefined {
+    return this.#hostname?.kind === 'name' ? this.#hostname.name : undefined;
   }
 
   hasAddress({ address, port }: SocketAddress): boolean {

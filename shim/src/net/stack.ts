@@ -59,6 +59,8 @@ export interface StackOptions {
   readonly domain?: string | undefined;
   /** Whether the stack answers DNS queries, as it does by default. */
   readonly hasNameServer?: boolean;
+  /** Whether a name that only has names below it gets NXDOMAIN, as in simulations before version 5. */
+  readonly deniesParentNames?: boolean;
   /** Another name or address of a node's web server. */
   readonly clusterSite?: ClusterSiteOptions | undefined;
   /** What the node may bind, connect to and resolve; by default everything in its network. */
@@ -144,8 +146,12 @@ export class Stack {
     this.name = directory?.node.name;
     const loopback = options?.loopback ?? new LoopbackServers();
     this.#clusterSite = options?.clusterSite && new ClusterSite(options.clusterSite);
+    const names = [directory && `*.${this.#domain}`, this.#clusterSite?.name, outside?.patterns];
+    const known = options?.deniesParentNames ? undefined : names.flatMap((each) => each ?? []);
     const nameServer =
-      options?.hasNameServer === false ? undefined : new NameServer((name) => this.resolve(name));
+      options?.hasNameServer === false
+        ? undefined
+        : new NameServer((name) => this.resolve(name), known);
     this.#tcp = new TcpLayer(
       host,
       this.#uplink,
@@ -262,7 +268,7 @@ export class Stack {
     const outside = node === undefined ? this.#outside?.resolve(host.name) : undefined;
     if (outside !== undefined) return [outside];
     this.#access.checkResolve(name, name + suffix, host.name);
-    if (this.#clusterSite?.hasName(host.name)) node ??= await this.#find(this.#clusterSite.node);
+    if (this.#clusterSite?.name === host.name) node ??= await this.#find(this.#clusterSite.node);
     if (node === undefined) throw new NetError('ENOTFOUND', `no node is named "${text}"`);
     return [hostAddress('ipv4', node.host), hostAddress('ipv6', node.host)];
   }

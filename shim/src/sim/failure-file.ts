@@ -245,7 +245,7 @@ export function readFailureFile(text: string): FailureFile {
     }));
     const { failOnChildCrash, expectation } = document;
     const { families, network, processors, timeLimitMs } = document;
-    const rules = ([1, 2, 3] as const).find((each) => document.version <= each) ?? CURRENT_RULES;
+    const rules = ([1, 2, 3, 4] as const).find((each) => document.version <= each) ?? CURRENT_RULES;
     return {
       nodes,
       faults: families,

@@ -134,6 +134,7 @@ export class Machine implements SimNode {
       host,
       domain: options.domain,
       hasNameServer: this.run.setup.rules >= 4,
+      deniesParentNames: this.run.setup.rules < 5,
       clusterSite: options.clusterSite,
       policy: options.policy,
       loopback: new LoopbackServers(options.exposeLoopback),

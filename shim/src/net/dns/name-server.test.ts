@@ -105,6 +105,27 @@ test('c-ares finds the names that getaddrinfo has, and no others', async (t) => 
   await assert.rejects(resolver.resolvePtr('1.0.0.10.in-addr.arpa'), { code: 'ENOTFOUND' });
 });
 
+test('a name that only has names below it gets an empty answer', async (t) => {
+  const stack = await node(t, {
+    policy: { resolve: ['db', 'app.site.test'] },
+    clusterSite: { hostname: 'app.site.test', node: 'db', port: 80 },
+    outside: { gateway: 'ws://127.0.0.1:1', connect: ['api.example:443', '*.cdn.invalid'] },
+  });
+  const resolver = await resolverOf(t, stack);
+  const parents = `demo.internal INTERNAL site.test test example cdn.invalid invalid
+    arpa in-addr.arpa 0.0.127.in-addr.arpa ip6.arpa 0.0.ip6.arpa`;
+  for (const name of parents.split(/\s+/))
+    await assert.rejects(resolver.resolve4(name), { code: 'ENODATA' }, name);
+  for (const name of ['other.internal', 'mo.internal', 'demo', '10.in-addr.arpa', '1.ip6.arpa'])
+    await assert.rejects(resolver.resolve4(name), { code: 'ENOTFOUND' }, name);
+});
+
+test('a simulation of earlier rules denies such a name', async (t) => {
+  const resolver = await resolverOf(t, await node(t, { deniesParentNames: true }));
+  for (const name of ['demo.internal', 'arpa'])
+    await assert.rejects(resolver.resolve4(name), { code: 'ENOTFOUND' }, name);
+});
+
 test('the empty answer for an outside name is not authoritative', async (t) => {
   const stack = await node(t, { outside: { gateway: 'ws://127.0.0.1:1', connect: ['a.b:443'] } });
   const query = bytes('1234 0100 0001 0000 0000 0000 0161 0162 00 000f 0001');

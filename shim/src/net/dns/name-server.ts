@@ -18,7 +18,9 @@ import {
 const MAX_PENDING = 4096;
 
 /** The reverse names of 127.0.0.1 and ::1, the only addresses that `getnameinfo` has names for. */
-const LOCALHOST_POINTER = /^(1\.0\.0\.127\.in-addr|1(\.0){31}\.ip6)\.arpa\.$/i;
+const localhostPointers = ['1.0.0.127.in-addr.arpa', `1${'.0'.repeat(31)}.ip6.arpa`];
+
+const isLabel = (label: string): boolean => /^[\w-]+$/.test(label);
 
 /** The root's SOA record. Its numbers are all 0, so no resolver caches a negative answer. */
 const rootSoa: ResourceRecord = {
@@ -37,11 +39,16 @@ const isStandIn = ({ type, data: [first, second] }: ResourceRecord): boolean =>
  */
 export class NameServer {
   readonly #resolve: (name: string) => Promise<readonly IpAddress[]>;
+  readonly #leaves: readonly string[];
   #pendingDatagrams = 0;
 
-  /** @param resolve - the lookup behind `getaddrinfo` */
-  constructor(resolve: (name: string) => Promise<readonly IpAddress[]>) {
+  /**
+   * @param resolve - the lookup behind `getaddrinfo`
+   * @param names - the names and patterns that it knows. Without them, no name exists only as a parent.
+   */
+  constructor(resolve: (name: string) => Promise<readonly IpAddress[]>, names?: readonly string[]) {
     this.#resolve = resolve;
+    this.#leaves = names === undefined ? [] : [...names, ...localhostPointers];
   }
 
   /** Answers a datagram later. The caller may reuse its bytes immediately. */
@@ -96,18 +103,26 @@ export class NameServer {
       // REFUSED for a name that the policy forbids would make resolvers retry until their timeout.
       const isUnknown =
         failure instanceof NetError && ['ENOTFOUND', 'EINVAL', 'EACCES'].includes(failure.code);
-      return isUnknown ? { rcode: Rcode.NXDOMAIN, authority: rootSoa } : { rcode: Rcode.SERVFAIL };
+      if (!isUnknown) return { rcode: Rcode.SERVFAIL };
+      return { rcode: this.#isParent(labels) ? Rcode.NOERROR : Rcode.NXDOMAIN, authority: rootSoa };
     }
+  }
+
+  /** Whether names exist below this one. NXDOMAIN would deny those too (RFC 8020). */
+  #isParent(labels: readonly string[]): boolean {
+    const suffix = `.${labels.join('.').toLowerCase()}`;
+    return labels.every(isLabel) && this.#leaves.some((name) => name.endsWith(suffix));
   }
 
   async #recordsOf(labels: readonly string[]): Promise<readonly ResourceRecord[]> {
     if (labels.length === 0) return [rootSoa];
     // The final dot keeps a name such as 10.0.0.1 from being read as an address.
     const name = `${labels.join('.')}.`;
-    if (!labels.every((label) => /^[\w-]+$/.test(label))) {
+    if (!labels.every(isLabel)) {
       throw new NetError('EINVAL', `"${name}" is not a host name`);
     }
-    if (LOCALHOST_POINTER.test(name)) return [{ type: Type.PTR, data: nameBytes('localhost') }];
+    if (localhostPointers.includes(labels.join('.').toLowerCase()))
+      return [{ type: Type.PTR, data: nameBytes('localhost') }];
     return (await this.#resolve(name)).map(({ family, parts }) =>
       family === 'ipv4'
         ? { type: Type.A, data: parts }

@@ -56,6 +56,15 @@ export class Destinations {
     return /^([\w-]+\.)*localhost$/.test(name) ? name : undefined;
   }
 
+  /**
+   * The names and patterns of the entries.
+   *
+   * @internal
+   */
+  get patterns(): string[] {
+    return this.#names.map(({ pattern }) => pattern);
+  }
+
   /** Whether any port of this name is allowed. */
   knowsName(name: string): boolean {
     return this.#rulesFor(name).length > 0;

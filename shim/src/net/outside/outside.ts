@@ -45,6 +45,11 @@ export class Outside {
     this.gateway = new Gateway(host, gateway, log);
   }
 
+  /** The names and patterns that may be reached. */
+  get patterns(): string[] {
+    return this.#destinations.patterns;
+  }
+
   /** The address that stands for a name; undefined for one that may not be reached. */
   resolve(name: string): IpAddress | undefined {
     const known = this.#addresses.get(name);
