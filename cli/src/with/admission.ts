@@ -1,5 +1,6 @@
 /** Decides how many leases exist at a time. */
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism } from 'node:os';
+import { memoryLimit } from '../../../shim/src/tool/test-servers.ts';
 import { Refusal } from './http.ts';
 
 /** The memory of the machine for each lease, which leaves most of it to the tests. */
@@ -9,8 +10,7 @@ const BYTES_PER_LEASE = 512 * 2 ** 20;
 const STALL_MS = 1000;
 
 function defaultLimit(): number {
-  const bytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
-  return Math.max(2, Math.round(bytes / BYTES_PER_LEASE));
+  return Math.max(2, Math.round(memoryLimit() / BYTES_PER_LEASE));
 }
 
 interface Waiter {

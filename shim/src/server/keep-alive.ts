@@ -47,6 +47,12 @@ export function withKeepAlive(connection: TCPSocketOpenInfo): TCPSocketOpenInfo 
     cancel: (reason) => reader.cancel(reason),
   });
   const writable = new WritableStream<Uint8Array>({
+    // `abort` comes only after the write in flight, which may be blocked.
+    start: ({ signal }) =>
+      signal.addEventListener(
+        'abort',
+        () => void writer.abort(signal.reason).catch(() => undefined),
+      ),
     write: (chunk) => keepAlive(writer.write(chunk)),
     close: () => writer.close(),
     abort: (reason) => writer.abort(reason),

@@ -1,6 +1,7 @@
 /** What `backtab with` shares with `backtab/test`. It needs Node.js. */
 export { uncheckedFields } from '../lenient-options.ts';
 export { observerOf } from '../server/observer.ts';
+export { memoryLimit } from '../sim/memory-limit.ts';
 export type { ServerPlan } from '../test-runners/configuration.ts';
 export { clientVariables } from '../test-runners/native-clients/environment.ts';
 export { withOwnOptions } from '../test-runners/own-options.ts';
