@@ -117,6 +117,22 @@ suite('Connections as streams', { timeout }, () => {
     });
   }
 
+  paired("reset when a pipe's signal aborts a blocked write", async ({ near, far }) => {
+    const cancelled = Promise.withResolvers<unknown>();
+    const source = new ReadableStream<Uint8Array>({
+      pull: (chunks) => chunks.enqueue(new Uint8Array(LARGE)),
+      cancel: cancelled.resolve,
+    });
+    const controller = new AbortController();
+    const piping = source.pipeTo(near.writable, { signal: controller.signal });
+    await turns(50);
+    const reason = new Error('deadline');
+    controller.abort(reason);
+    await assert.rejects(piping, reason);
+    assert.equal(await cancelled.promise, reason);
+    await assert.rejects(textFrom(far.readable), netError('ECONNRESET'));
+  });
+
   paired('reset when a write blocks after the abort', async ({ near, far }) => {
     const writer = await writerAfter(near, 'first');
     const writing = writer.write(new Uint8Array(LARGE));

@@ -2,6 +2,7 @@ import { isBlob, loadBytes, viewOf } from '../../bytes.ts';
 import { abortable } from '../../host/abortable.ts';
 import { parseAddress, type SocketAddress } from '../address.ts';
 import { Directions } from './directions.ts';
+import { followPipes } from './pipes.ts';
 import { NetError } from '../errors.ts';
 import { untilReady } from '../readiness.ts';
 import type { Stack } from '../stack.ts';
@@ -142,10 +143,12 @@ class StreamsOfSocket implements ByteConnection {
       // Nothing is read ahead of the reader: the connection's own buffer is the only one.
       { highWaterMark: 0 },
     );
+    const interrupt = new AbortController();
     this.writable = new WritableStream({
-      write: (chunk, { signal }) =>
+      start: ({ signal }) => signal.addEventListener('abort', () => interrupt.abort(signal.reason)),
+      write: (chunk) =>
         this.#directions.watch(async () =>
-          this.#write(isBlob(chunk) ? await loadBytes(chunk) : bytesIn(chunk), signal),
+          this.#write(isBlob(chunk) ? await loadBytes(chunk) : bytesIn(chunk), interrupt.signal),
         ),
       close: () =>
         this.#directions.watch(() => {
@@ -156,6 +159,7 @@ class StreamsOfSocket implements ByteConnection {
         }),
       abort: () => this.#abort(),
     });
+    followPipes(this.writable, interrupt);
     // Whoever neither reads nor writes is told too; what has arrived can still be read.
     untilReady(connection.lost)
       .then(() => connection.sendable())
