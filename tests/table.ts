@@ -370,6 +370,16 @@ const browser = [
     { env: wholeChromium },
     slow('tests/browser/mistakes/*', `${NODES} cli/src/browser`),
   ),
+  node(
+    'workers',
+    { needs, env: wholeChromium, seconds: 60 },
+    slow('tests/browser/workers/*', `${NODES} ${PACKING}`),
+  ),
+  node(
+    'workers-firefox',
+    { ...inFirefox, needs, seconds: 60 },
+    long('tests/browser/workers/*', NODES),
+  ),
   node('frames-chromium', { seconds: 20 }, slow('tests/browser/frames/*', SITES)),
   node('frames-firefox', { ...inFirefox, seconds: 40 }, slow('tests/browser/frames/*', SITES)),
   node('site-chromium', { seconds: 60 }, slow('tests/browser/bundled-site/*', SITES)),

@@ -5,7 +5,6 @@ import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { fileError, fileProblem, ToolError } from '../../../builder/errors.ts';
 import { namesIn } from '../common/files/host-names.ts';
 import { HostTree } from '../common/files/host-tree.ts';
-import { leavesOut } from '../common/files/special-files.ts';
 import type { PathPair } from '../common/flags/options.ts';
 import { thisPlatform, type Platform } from '../../../builder/platform.ts';
 import type { RuntimeOptions } from '../browser/runtime.ts';
@@ -34,11 +33,8 @@ export function readGuestFiles(
         guest: guest === '/' ? `/${name}` : `${guest}/${name}`,
         host: join(host, name),
       };
-      const stats = statSync(below.host);
-      if (stats.isDirectory()) readTree(below.guest, below.host);
-      // A link to /dev/null stands for an empty file.
-      else if (stats.isCharacterDevice() || !leavesOut(below.host, stats))
-        contents.set(below.guest, readFileSync(below.host));
+      if (statSync(below.host).isDirectory()) readTree(below.guest, below.host);
+      else contents.set(below.guest, readFileSync(below.host));
     }
   };
   for (const pair of directories) {

@@ -77,7 +77,7 @@ export let launcher: Launcher = {
   },
   launch: launchWebWorker,
   // The meaning of a relative URL changes with the page's address.
-  keyOf: (script) => script && (URL.parse(String(script), pageUrl()) ?? script),
+  keyOf: (script) => script && [String(script), URL.canParse(script) ? '' : pageUrl()],
   idleWorkers: [4, 10_000],
 };
 

@@ -83,7 +83,7 @@ export interface SpawnOptions extends Partial<Omit<NodeDescription, HandyField>>
   };
   /**
    * The URL of the package's `worker.js`, or in Node.js of its `node-worker.cjs`. By default it is
-   * next to the module that contains `spawn`. A page that requires Trusted Types passes a `TrustedScriptURL`.
+   * next to the module that contains `spawn`. Under Trusted Types, it must be a `TrustedScriptURL`.
    */
   readonly workerUrl?: URL | string;
   /**

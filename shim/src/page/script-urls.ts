@@ -1,11 +1,14 @@
 /** Gives script URLs to a browser whose page may require Trusted Types. */
 
 interface Policy {
-  createScriptURL(url: string): string;
+  createScriptURL(url: string, ...context: string[]): string;
 }
 
 /** The library's types lack it, and so do some browsers. */
-declare const trustedTypes: { createPolicy(name: string, rules: Policy): Policy };
+declare const trustedTypes: {
+  readonly defaultPolicy: Policy | null;
+  createPolicy(name: string, rules: Policy): Policy;
+};
 
 const unchanged: Policy = { createScriptURL: (url) => url };
 
@@ -17,6 +20,19 @@ function createPolicy(): Policy {
   } catch {
     // The browser has no Trusted Types, or the page does not allow this name but may have a default policy.
     return unchanged;
+  }
+}
+
+/** Whether the page's default policy takes the URL. It may rewrite it, and a page with one need not allow ours. */
+function isTakenByDefault(url: string): boolean {
+  try {
+    const { defaultPolicy } = trustedTypes;
+    return (
+      `${defaultPolicy?.createScriptURL(url, 'TrustedScriptURL', 'Worker constructor') ?? ''}` !==
+      ''
+    );
+  } catch {
+    return false;
   }
 }
 
@@ -32,5 +48,7 @@ export function scriptUrl(url: string, given: URL | string | undefined): URL | s
   if (given !== undefined && !isTrusted) return url;
   const isLoader = url.startsWith('blob:') && url !== String(given);
   if (given !== undefined && !isLoader) return given;
+  // An injected <base> could have given a relative URL another origin.
+  if ((given !== undefined && !URL.canParse(given)) || isTakenByDefault(url)) return url;
   return (policy ??= createPolicy()).createScriptURL(url);
 }

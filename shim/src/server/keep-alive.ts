@@ -1,5 +1,6 @@
 /** Keeps a process of Node.js alive while it waits for a server, which may be unreferenced. */
 import type { TCPSocketOpenInfo } from '../index.ts';
+import { interruptibleWritable } from '../interruptible-writable.ts';
 import { realClock } from './timers.ts';
 
 /** Holds the process until the work has settled, and returns the work. */
@@ -46,14 +47,14 @@ export function withKeepAlive(connection: TCPSocketOpenInfo): TCPSocketOpenInfo 
     },
     cancel: (reason) => reader.cancel(reason),
   });
-  const writable = new WritableStream<Uint8Array>({
-    // `abort` comes only after the write in flight, which may be blocked.
-    start: ({ signal }) =>
-      signal.addEventListener(
-        'abort',
-        () => void writer.abort(signal.reason).catch(() => undefined),
-      ),
-    write: (chunk) => keepAlive(writer.write(chunk)),
+  const writable = interruptibleWritable({
+    write(chunk, signal) {
+      const abort = (): void => void writer.abort(signal.reason).catch(() => undefined);
+      const writing = keepAlive(writer.write(chunk));
+      if (signal.aborted) abort();
+      signal.addEventListener('abort', abort);
+      return writing.finally(() => signal.removeEventListener('abort', abort));
+    },
     close: () => writer.close(),
     abort: (reason) => writer.abort(reason),
   });

@@ -7,6 +7,13 @@ import type { Clock } from '../host/clock.ts';
 /** The time before each attempt, in ms. Nodes in quick succession share one collection. */
 const PAUSE_MS = 100;
 
+/**
+ * A node that has lived so long, in ms, may be large. Its first attempts have no pause, because the next node
+ * might compute for hours without letting a timer run.
+ */
+const LONG_LIFE_MS = 100;
+const IMMEDIATE_ATTEMPTS = 2;
+
 /** V8 usually needs one or two. */
 const ATTEMPTS = 10;
 
@@ -28,17 +35,17 @@ export class Collector {
   }
 
   /** @param host - Every part of a node refers to its host, so the host is collected only with all of them. */
-  collect(host: object): void {
+  collect(host: Clock): void {
     const token = Symbol();
     this.#remaining.add(token);
     this.#registry.register(host, token);
-    this.#attempt(token, ATTEMPTS);
+    this.#attempt(token, ATTEMPTS, host.now() > LONG_LIFE_MS ? IMMEDIATE_ATTEMPTS : 0);
   }
 
-  #attempt(token: symbol, left: number): void {
-    this.#clock.after(PAUSE_MS, () => {
+  #attempt(token: symbol, left: number, immediate: number): void {
+    this.#clock.after(immediate > 0 ? 0 : PAUSE_MS, () => {
       if (!this.#remaining.has(token)) return;
-      if (left > 0 && applyPressure()) this.#attempt(token, left - 1);
+      if (left > 0 && applyPressure()) this.#attempt(token, left - 1, immediate - 1);
       else this.#onleak();
     });
   }

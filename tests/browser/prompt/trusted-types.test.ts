@@ -66,6 +66,7 @@ test('a list without backtab is explained, and works with a policy of the page',
     `trustedTypes.createPolicy('${name}', { createScriptURL: String })`;
   await start('trusted-types default', PROGRAM, site, policy('default'));
   await reader.sees(/^ended[^]*synced 2/);
+  assert.deepEqual(await page.evaluate('violations'), []);
 
   const trusted = options(`${policy('app')}.createScriptURL('${WORKER}')`);
   await start('trusted-types app', PROGRAM, site, trusted);

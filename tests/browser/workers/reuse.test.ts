@@ -177,6 +177,16 @@ for (const [what, options] of Object.entries({
   });
 }
 
+test('a reused worker gives memory back although its next node computes', async (t) => {
+  const page = await openTab(t, pages, plain);
+  await runIn(page);
+  await page.evaluate(`start({ args: ['memory', '400'] }).then((it) => void (large = it))`);
+  const peak = residentSize();
+  await page.evaluate(`finish(large).then(() => start({ args: ['spin'] })).then(() => {})`);
+  await until(() => residentSize() < peak - 320);
+  assert.equal(await page.evaluate('made.length'), 1);
+});
+
 test('300 nodes in succession share a worker, and leave no memory in it', async (t) => {
   const page = await openTab(t, pages, plain);
   const statuses = await page.evaluate(`(async () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { newProfile, scratch, start, wasm } from '../../../tests/built-tool.ts';
+import { newProfile, scratch, start } from '../../../tests/built-tool.ts';
 
 const tree = join(scratch, 'tree');
 mkdirSync(join(tree, 'sub'), { recursive: true });
@@ -37,11 +37,4 @@ test('image names the special files that it leaves out', async () => {
 test('disk cp names the special files that it leaves out', async () => {
   const args = ['disk', 'cp', ...inNode, '-r', tree, '/dev/null', 'data:'];
   await assertNames(args, '"/dev/null" is a device');
-});
-
-test('--dir names the special files that it leaves out, and does not wait for a FIFO', async () => {
-  const out = join(scratch, 'out');
-  const files = ['--dir', `/tree=${tree}`, '--out', `/tree=${out}`];
-  await assertNames(['run', ...inNode, ...files, wasm('carry'), '/tree/sub/file', '/copy']);
-  assert.deepEqual(readdirSync(out, { recursive: true }), ['sub', 'sub/file']);
 });

@@ -133,6 +133,17 @@ suite('Connections as streams', { timeout }, () => {
     await assert.rejects(textFrom(far.readable), netError('ECONNRESET'));
   });
 
+  paired('stay usable after the signal of a pipe that was refused', async ({ near, far }) => {
+    const writer = near.writable.getWriter();
+    const controller = new AbortController();
+    const piping = new ReadableStream().pipeTo(near.writable, { signal: controller.signal });
+    controller.abort();
+    await assert.rejects(piping, TypeError);
+    const writing = writer.write(new Uint8Array(LARGE)).then(() => writer.close());
+    assert.equal((await textFrom(far.readable)).length, LARGE);
+    await writing;
+  });
+
   paired('reset when a write blocks after the abort', async ({ near, far }) => {
     const writer = await writerAfter(near, 'first');
     const writing = writer.write(new Uint8Array(LARGE));

@@ -1,8 +1,8 @@
 import { isBlob, loadBytes, viewOf } from '../../bytes.ts';
 import { abortable } from '../../host/abortable.ts';
+import { interruptibleWritable } from '../../interruptible-writable.ts';
 import { parseAddress, type SocketAddress } from '../address.ts';
 import { Directions } from './directions.ts';
-import { followPipes } from './pipes.ts';
 import { NetError } from '../errors.ts';
 import { untilReady } from '../readiness.ts';
 import type { Stack } from '../stack.ts';
@@ -143,12 +143,10 @@ class StreamsOfSocket implements ByteConnection {
       // Nothing is read ahead of the reader: the connection's own buffer is the only one.
       { highWaterMark: 0 },
     );
-    const interrupt = new AbortController();
-    this.writable = new WritableStream({
-      start: ({ signal }) => signal.addEventListener('abort', () => interrupt.abort(signal.reason)),
-      write: (chunk) =>
+    this.writable = interruptibleWritable({
+      write: (chunk, signal) =>
         this.#directions.watch(async () =>
-          this.#write(isBlob(chunk) ? await loadBytes(chunk) : bytesIn(chunk), interrupt.signal),
+          this.#write(isBlob(chunk) ? await loadBytes(chunk) : bytesIn(chunk), signal),
         ),
       close: () =>
         this.#directions.watch(() => {
@@ -159,7 +157,6 @@ class StreamsOfSocket implements ByteConnection {
         }),
       abort: () => this.#abort(),
     });
-    followPipes(this.writable, interrupt);
     // Whoever neither reads nor writes is told too; what has arrived can still be read.
     untilReady(connection.lost)
       .then(() => connection.sendable())
@@ -205,7 +202,6 @@ class StreamsOfSocket implements ByteConnection {
     }
   }
 
-  /** A stream calls `abort` only after the write in flight, so a blocked write has to watch the signal. */
   async #untilWritable(signal: AbortSignal): Promise<void> {
     const { writable } = this.#connection;
     if (writable.ready()) return;

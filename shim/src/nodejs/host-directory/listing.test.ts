@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { list, mountScratch, systems } from './testing/scratch.ts';
+import { list, mountScratch, outcome, systems } from './testing/scratch.ts';
 
 function mountFiles(t: TestContext, count: number, system: NodeJS.Platform = 'linux') {
   const scratch = mountScratch(t, { system });
@@ -33,6 +33,16 @@ test('a large directory is read on demand, and its stream is closed', async (t) 
   await root.readDirectory();
   directory.close();
   assert.equal(openDescriptors(), before - 1);
+});
+
+test('an error of the host is reported by every later read', async (t) => {
+  const { root } = mountFiles(t, 1500);
+  const stream = await root.readDirectory();
+  t.mock.method(fs.Dir.prototype, 'readSync').mock.mockImplementationOnce(() => {
+    throw Object.assign(new Error('EIO'), { code: 'EIO', errno: -5, syscall: 'readdir' });
+  });
+  for (let i = 0; i < 1001; i++) assert.ok(await stream.readDirectoryEntry());
+  for (let i = 0; i < 2; i++) assert.equal(await outcome(() => stream.readDirectoryEntry()), 'io');
 });
 
 for (const system of systems) {

@@ -17,7 +17,7 @@ import { specialPaths } from '../extensions.ts';
 import { failWith } from '../filesystem/error.ts';
 import { checked, halves, Input, OpenFile, Output, type Place } from './open-file.ts';
 import { TRANSFER_SIZE } from './stand-in.ts';
-import type { Argument, SystemCalls } from './system-calls.ts';
+import { errno, type Argument, type SystemCalls } from './system-calls.ts';
 
 const at = { noFollow: 0x100, removeDirectory: 0x200, follow: 0x400, emptyPath: 0x1000 } as const;
 const open = {
@@ -127,12 +127,18 @@ export class KernelDescriptor implements Descriptor {
       batch = [...directoryEntries(memory.subarray(buffer, buffer + Math.max(size, 0)))].reverse();
       return size;
     };
-    const refill = async (): Promise<void> => {
-      let size;
-      do size = await calls.callWith(collect, 'getdents64', fd, { output: 4096 }, 4096);
-      while (checked(size) > 0 && batch.length === 0);
+    let isOpen = true;
+    const close = (): void => {
+      if (isOpen) void calls.call('close', fd);
+      isOpen = false;
     };
-    const close = (): void => void calls.call('close', fd);
+    const refill = async (): Promise<void> => {
+      while (isOpen && batch.length === 0) {
+        const size = await calls.callWith(collect, 'getdents64', fd, { output: 4096 }, 4096);
+        // A directory that has been removed has no more entries.
+        if (size === -errno.noEntry || checked(size) === 0) close();
+      }
+    };
     // The listing has the names of this moment, not those of the first read.
     await refill().catch((error: unknown) => {
       close();

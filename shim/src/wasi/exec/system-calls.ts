@@ -5,7 +5,7 @@ import { callNumber } from '../processes/signal-tap.ts';
 import { address, DATA_SIZE } from './stand-in.ts';
 
 /** Linux's numbers. */
-export const errno = { again: 11, pipe: 32, nameTooLong: 36, notSocket: 88 } as const;
+export const errno = { noEntry: 2, again: 11, pipe: 32, nameTooLong: 36, notSocket: 88 } as const;
 export const pollEvents = { in: 1, out: 4 } as const;
 
 /** The result of a call that has to start again (sdk/kernel/gate/forward.h). */
