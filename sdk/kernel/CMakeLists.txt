@@ -4,6 +4,8 @@ file(GLOB_RECURSE sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS
 set(tests ${sources})
 list(FILTER tests INCLUDE REGEX "_test\\.cc$|^testing/")
 list(FILTER tests EXCLUDE REGEX "^shared/")
+# System V's queues need nothing else of the shared kernel.
+list(APPEND tests shared/ipc/msg.cc shared/ipc/msg_test.cc shared/ipc/objects.cc)
 set(shared_memory ${sources})
 list(FILTER shared_memory INCLUDE REGEX "^(shared/mm|shared/testing|testing)/")
 list(FILTER shared_memory EXCLUDE REGEX "^testing/user_range")

@@ -33,17 +33,33 @@ long DirectoryFile::NumberAt(size_t position, uint64_t& number) {
   return 0;
 }
 
+long DirectoryFile::Start() {
+  Vector<DirectoryEntry> entries;
+  AddEntry(entries, ".", S_IFDIR);
+  AddEntry(entries, "..", S_IFDIR);
+  RETURN_IF_ERROR(inode().StartListing(listing_));
+  if (!listing_) RETURN_IF_ERROR(inode().List(entries));
+  entries_.swap(entries);
+  return 0;
+}
+
+long DirectoryFile::ListToPosition() {
+  while (position_ >= static_cast<int64_t>(entries_.size())) {
+    if (!listing_) return error_;
+    const size_t before = entries_.size();
+    error_ = listing_->Continue(entries_);
+    if (error_ < 0 || entries_.size() == before) listing_ = nullptr;
+  }
+  return 0;
+}
+
 long DirectoryFile::ReadEntries(UserAddress buffer, size_t size) {
   if (entry().removed()) return -ENOENT;
-  if (entries_.empty()) {
-    Vector<DirectoryEntry> entries;
-    AddEntry(entries, ".", S_IFDIR);
-    AddEntry(entries, "..", S_IFDIR);
-    RETURN_IF_ERROR(inode().List(entries));
-    entries_.swap(entries);
-  }
+  if (entries_.empty()) RETURN_IF_ERROR(Start());
   size_t done = 0;
-  for (; position_ < static_cast<int64_t>(entries_.size()); ++position_) {
+  for (;; ++position_) {
+    if (const long error = ListToPosition(); error < 0 && done == 0) return error;
+    if (position_ >= static_cast<int64_t>(entries_.size())) break;
     const auto position = static_cast<size_t>(position_);
     const auto& [name, type] = entries_[position];
     if (name.size() > kLongestName) continue;
@@ -79,7 +95,11 @@ int64_t DirectoryFile::Seek(int64_t offset, int whence) {
       position < 0) {
     return -EINVAL;
   }
-  if (position == 0) entries_.clear();
+  if (position == 0) {
+    entries_.clear();
+    listing_ = nullptr;
+    error_ = 0;
+  }
   return position_ = position;
 }
 

@@ -25,10 +25,17 @@ class DirectoryFile final : public PathFile {
   long Sync(bool data_only) override;
 
  private:
+  long Start();
+  // Reads on until entries_ has the present position, or the listing ends.
+  long ListToPosition();
   long NumberAt(size_t position, uint64_t& number);
 
   // Empty until the first read; then it starts with `.` and `..`.
   Vector<DirectoryEntry> entries_;
+  // Null if entries_ is complete.
+  Ref<Listing> listing_;
+  // The failure of listing_, which lasts until the directory is rewound.
+  long error_ = 0;
   int64_t position_ = 0;
 };
 

@@ -14,7 +14,13 @@ namespace {
 constinit Ref<Entry> cached_directories[64];
 constinit size_t next_cached = 0;
 
-constinit List<Entry, Entry> removed_entries;
+// By parent and name. They are apart because a file has an entry for each time that it is open.
+constinit HashIndex<Entry> directories;
+constinit HashIndex<Entry> files;
+
+// A file's id may cost a call to the host, so removed entries are indexed only for a search.
+constinit List<Entry, Entry> newly_removed;
+constinit HashIndex<Entry> removed_by_file;
 
 // Whether programs create files in this default directory of the root.
 bool MayBeStored(std::string_view name) {
@@ -29,16 +35,29 @@ Entry::Entry(Entry* parent, std::string_view name, Ref<Inode> inode) : inode_(st
 
 Entry::~Entry() {
   Unlink();
+  link_.Unlink();
   if (removed_) ReportChange(*this, kRemovedNameReleased);
 }
 
-List<Entry, Entry>& Entry::Removed() { return removed_entries; }
+bool Entry::IsHeldByRemovedName(FileId file) {
+  while (Entry* const entry = newly_removed.PopFront()) {
+    removed_by_file.Insert(*entry, entry->link_, entry->inode_->id().key());
+  }
+  for (const Entry& entry : removed_by_file.Find(file.key())) {
+    if (entry.inode_->id() == file) return true;
+  }
+  return false;
+}
 
 void Entry::Attach(Entry& parent, std::string_view name) {
   parent_ = &parent;
   name_.clear();
   name_.append(name);
-  (inode_->is_directory() ? parent.directories_ : parent.files_).PushFront(*this);
+  (inode_->is_directory() ? directories : files).Insert(*this, link_, KeyOfName(&parent, name));
+}
+
+bool Entry::IsChild(const Entry& parent, std::string_view name) const {
+  return parent_.get() == &parent && name_ == name;
 }
 
 String Entry::Path() const {
@@ -67,18 +86,19 @@ bool Entry::HasMoved() const {
 }
 
 Entry* Entry::FindDirectory(std::string_view name) {
-  for (Entry& child : directories_) {
-    if (child.name() != name) continue;
-    if (!child.HasMoved()) return &child;
-    child.Unlink();
-    break;
+  // A mount point's entry may cover an older one.
+  Entry* newest = nullptr;
+  for (Entry& child : directories.Find(KeyOfName(this, name))) {
+    if (child.IsChild(*this, name)) newest = &child;
   }
+  if (newest == nullptr || !newest->HasMoved()) return newest;
+  newest->link_.Unlink();
   return nullptr;
 }
 
 bool Entry::HasFileEntry(std::string_view name) {
-  for (const Entry& child : files_) {
-    if (child.name() == name) return true;
+  for (const Entry& child : files.Find(KeyOfName(this, name))) {
+    if (child.IsChild(*this, name)) return true;
   }
   return false;
 }
@@ -140,16 +160,19 @@ long Entry::PrepareToAdd() {
 }
 
 void Entry::TakeChildren(std::string_view name, List<Entry, Entry>& taken) {
-  for (List<Entry, Entry>* const children : {&directories_, &files_}) {
-    for (Entry& child : *children) {
-      if (child.name() == name) taken.PushBack(child);
+  for (HashIndex<Entry>* const index : {&directories, &files}) {
+    for (Entry& child : index->Find(KeyOfName(this, name))) {
+      if (!child.IsChild(*this, name)) continue;
+      child.link_.Unlink();
+      taken.PushBack(child);
     }
   }
 }
 
 void Entry::MarkRemoved() {
   removed_ = true;
-  removed_entries.PushBack(*this);
+  link_.Unlink();
+  newly_removed.PushBack(*this);
   if (!inode_->is_directory()) return;
   // This may destroy the entry.
   for (Ref<Entry>& cached : cached_directories) {

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "base/containers.h"
+#include "base/hash_index.h"
 #include "base/list.h"
 #include "base/ref.h"
 #include "fs/inode.h"
@@ -22,8 +23,8 @@ class Entry final : public RefCounted, public ListNode<Entry> {
   Entry(Entry* parent, std::string_view name, Ref<Inode> inode);
   ~Entry() override;
 
-  // The entries that are still in use after MarkRemoved.
-  static List<Entry, Entry>& Removed();
+  // Whether an entry of the file is still in use after MarkRemoved.
+  static bool IsHeldByRemovedName(FileId file);
 
   Inode& inode() const { return *inode_; }
   Entry* parent() const { return parent_.get(); }
@@ -81,14 +82,15 @@ class Entry final : public RefCounted, public ListNode<Entry> {
 
  private:
   void Attach(Entry& parent, std::string_view name);
+  bool IsChild(const Entry& parent, std::string_view name) const;
   void TakeChildren(std::string_view name, List<Entry, Entry>& taken);
 
   Ref<Entry> parent_;
   String name_;
   Ref<Inode> inode_;
   Ref<Inode> defaults_;
-  List<Entry, Entry> directories_;
-  List<Entry, Entry> files_;
+  // Indexes it by its parent and name, or after MarkRemoved by its file.
+  HashLink link_;
   bool removed_ = false;
   bool may_be_linked_ = true;
   bool may_move_ = true;

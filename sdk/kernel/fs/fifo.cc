@@ -1,5 +1,6 @@
 #include "fs/fifo.h"
 
+#include "base/hash_index.h"
 #include "fs/node.h"
 #include "ipc/pipe.h"
 #include "system_call.h"
@@ -7,33 +8,32 @@
 namespace kernel {
 namespace {
 
-struct Fifo : ListNode<>, Allocated {
-  FileId id;
-  Ref<Pipe> pipe;
+// The pipe of a FIFO, while it is open.
+struct Fifo final : Pipe {
+  explicit Fifo(const Status& status) : Pipe(status), id{status.device, status.inode} {}
+
+  const FileId id;
+  HashLink link;
 };
 
-constinit List<Fifo> fifos;
+constinit HashIndex<Fifo> fifos;
+
+Ref<Pipe> PipeOf(const Status& status) {
+  const FileId id{status.device, status.inode};
+  for (Fifo& fifo : fifos.Find(id.key())) {
+    if (fifo.id == id) return &fifo;
+  }
+  const Ref<Fifo> fifo = MakeRef<Fifo>(status);
+  fifos.Insert(*fifo, fifo->link, id.key());
+  return fifo;
+}
 
 }  // namespace
 
 long OpenFifo(Entry& entry, int flags, Ref<File>& file) {
   Status status;
   RETURN_IF_ERROR(entry.inode().Stat(status));
-  const FileId id{status.device, status.inode};
-  Ref<Pipe> pipe;
-  for (const Fifo& fifo : fifos) {
-    if (fifo.pipe->references() == 1) {
-      delete &fifo;
-    } else if (fifo.id == id) {
-      pipe = fifo.pipe;
-    }
-  }
-  if (!pipe) {
-    auto* const fifo = new Fifo;
-    fifo->id = id;
-    fifo->pipe = pipe = MakeRef<Pipe>(status);
-    fifos.PushBack(*fifo);
-  }
+  const Ref<Pipe> pipe = PipeOf(status);
   RETURN_IF_ERROR(pipe->Open(flags, file));
   static_cast<PipeEnd&>(*file).set_fifo(*MakeRef<PathFile>(entry, flags));
   return 0;

@@ -72,6 +72,7 @@ int* Inode::seals() { return nullptr; }
 
 long Inode::Lookup(std::string_view, int, Ref<Inode>&) { return -ENOENT; }
 long Inode::List(Vector<DirectoryEntry>&) { return 0; }
+long Inode::StartListing(Ref<Listing>&) { return 0; }
 
 long Inode::NumberOf(std::string_view name, uint64_t& number) {
   Ref<Inode> child;

@@ -27,6 +27,9 @@ struct FileId {
   uint64_t inode = 0;
 
   bool operator==(const FileId&) const = default;
+
+  // For a HashIndex. Different files may have the same key.
+  uint64_t key() const { return inode + (device << 56); }
 };
 
 // The st_dev of what is on no disk. Disks are numbered from 1.
@@ -48,6 +51,13 @@ struct DirectoryEntry {
 };
 
 void AddEntry(Vector<DirectoryEntry>& entries, std::string_view name, uint32_t type);
+
+// The names of a directory, a few at a time. Names that are added after its start do not appear.
+class Listing : public RefCounted {
+ public:
+  // Appends some names, or none at the end. Returns 0 or a negative errno.
+  virtual long Continue(Vector<DirectoryEntry>& entries) = 0;
+};
 
 // What `statfs` reports.
 struct Space {
@@ -128,6 +138,8 @@ class Inode : public RefCounted {
   virtual long Lookup(std::string_view name, int intent, Ref<Inode>& child);
   // Without `.` and `..`.
   virtual long List(Vector<DirectoryEntry>& entries);
+  // A directory that may be large sets `listing`, which then takes the place of List.
+  virtual long StartListing(Ref<Listing>& listing);
   // The child's st_ino.
   virtual long NumberOf(std::string_view name, uint64_t& number);
   // `mode` has the type of a regular file, directory, FIFO or socket. An empty name creates a

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/hash_index.h"
 #include "fd/table.h"
 #include "fs/hooks.h"
 #include "fs/path_walk.h"
@@ -41,33 +42,26 @@ struct Watch : ListNode<>, Allocated {
   FileId file;
   int number = 0;
   uint32_t mask = 0;
+  HashLink by_file;
+  HashLink by_number;
 };
 
-// A hash table of all watches, by inode number.
-constexpr size_t kBuckets = 256;
-struct Watches : Allocated {
-  List<Watch> buckets[kBuckets];
-};
-constinit Watches* watches = nullptr;
+// The watches of all instances, by file and by number.
+constinit HashIndex<Watch> watches;
+constinit HashIndex<Watch> numbered_watches;
 constinit uint32_t last_cookie = 0;
-
-List<Watch>& BucketOf(FileId file) { return watches->buckets[file.inode % kBuckets]; }
 
 class Inotify final : public File {
  public:
   explicit Inotify(int flags) : File(Kind::kInotify, flags) {}
 
   ~Inotify() override {
-    for (List<Watch>& bucket : watches->buckets) {
-      for (const Watch& watch : bucket) {
-        if (watch.owner == this) delete &watch;
-      }
-    }
+    for (const Watch& watch : watches_) delete &watch;
     for (const Event& event : events_) delete &event;
   }
 
   long Add(FileId file, uint32_t mask) {
-    for (Watch& watch : BucketOf(file)) {
+    for (Watch& watch : watches.Find(file.key())) {
       if (watch.owner != this || watch.file != file) continue;
       if ((mask & IN_MASK_CREATE) != 0) return -EEXIST;
       watch.mask = mask | ((mask & IN_MASK_ADD) != 0 ? watch.mask : 0);
@@ -78,9 +72,14 @@ class Inotify final : public File {
     watch->file = file;
     watch->number = ++last_number_;
     watch->mask = mask;
-    BucketOf(file).PushBack(*watch);
+    watches_.PushBack(*watch);
+    watches.Insert(*watch, watch->by_file, file.key());
+    numbered_watches.Insert(*watch, watch->by_number, KeyOf(watch->number));
     return watch->number;
   }
+
+  // Null if there is no such watch.
+  const Watch* Find(int number) { return numbered_watches.Find(KeyOf(number)).front(); }
 
   void Remove(const Watch& watch) {
     Queue(watch.number, IN_IGNORED, 0, "");
@@ -129,6 +128,10 @@ class Inotify final : public File {
   Events Readiness(Events) override { return events_.empty() ? 0 : kReadable; }
 
  private:
+  uint64_t KeyOf(int number) const {
+    return uint64_t{reinterpret_cast<uintptr_t>(this)} << 32 | static_cast<uint32_t>(number);
+  }
+
   void Push(EventHeader header, String name) {
     auto* const event = new Event;
     event->header = header;
@@ -138,6 +141,7 @@ class Inotify final : public File {
     waiters().Notify(kReadable);
   }
 
+  List<Watch> watches_;
   List<Event> events_;
   size_t count_ = 0;
   // Whether the queue holds an IN_Q_OVERFLOW.
@@ -148,7 +152,7 @@ class Inotify final : public File {
 // `is_unlinked`: the event happened through an open file whose name is gone.
 void Deliver(FileId file, uint32_t event, std::string_view name, bool is_unlinked = false) {
   const uint32_t cookie = (event & IN_MOVE) != 0 ? last_cookie : 0;
-  for (const Watch& watch : BucketOf(file)) {
+  for (const Watch& watch : watches.Find(file.key())) {
     if (watch.file != file || (watch.mask & event & IN_ALL_EVENTS) == 0) continue;
     if (is_unlinked && (watch.mask & IN_EXCL_UNLINK) != 0) continue;
     watch.owner->Queue(watch.number, event, cookie, name);
@@ -160,15 +164,13 @@ void Deliver(FileId file, uint32_t event, std::string_view name, bool is_unlinke
 // file, mapping, working directory or running program.
 void EndWatchesIfGone(Inode& inode) {
   const FileId file = inode.id();
-  if (BucketOf(file).empty()) return;
+  if (watches.Find(file.key()).front() == nullptr) return;
   // A symbolic link's inode looks its name up again, which may be another file's by now.
   Status status;
   if (inode.Stat(status) == 0 && status.inode == file.inode && status.links > 0) return;
-  for (const Entry& held : Entry::Removed()) {
-    if (held.inode().id() == file) return;
-  }
+  if (Entry::IsHeldByRemovedName(file)) return;
   Deliver(file, IN_DELETE_SELF, "");
-  for (const Watch& watch : BucketOf(file)) {
+  for (const Watch& watch : watches.Find(file.key())) {
     if (watch.file == file) watch.owner->Remove(watch);
   }
 }
@@ -209,7 +211,6 @@ long FindInotify(int descriptor, Ref<Inotify>& inotify) {
 
 SYSTEM_CALL(inotify_init1, (int flags)) {
   if ((flags & ~(IN_NONBLOCK | IN_CLOEXEC)) != 0) return -EINVAL;
-  if (watches == nullptr) watches = new Watches;
   return Descriptors().Add(MakeRef<Inotify>(O_RDONLY | (flags & IN_NONBLOCK)),
                            (flags & IN_CLOEXEC) != 0);
 }
@@ -238,14 +239,10 @@ SYSTEM_CALL(inotify_add_watch, (int descriptor, UserAddress path, uint32_t mask)
 SYSTEM_CALL(inotify_rm_watch, (int descriptor, int number)) {
   Ref<Inotify> inotify;
   RETURN_IF_ERROR(FindInotify(descriptor, inotify));
-  for (List<Watch>& bucket : watches->buckets) {
-    for (const Watch& watch : bucket) {
-      if (watch.owner != inotify.get() || watch.number != number) continue;
-      inotify->Remove(watch);
-      return 0;
-    }
-  }
-  return -EINVAL;
+  const Watch* const watch = inotify->Find(number);
+  if (watch == nullptr) return -EINVAL;
+  inotify->Remove(*watch);
+  return 0;
 }
 
 }  // namespace kernel

@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include "base/hash_index.h"
+#include "base/interval_tree.h"
 #include "process/process.h"
 #include "system_call.h"
 
@@ -13,97 +15,207 @@ namespace kernel {
 namespace {
 
 struct LockedRange {
-  FileId file;
-  // A PathFile or a Process.
-  const void* owner = nullptr;
-  // The id of the latter.
+  LockOwner* owner = nullptr;
+  // The id of the owner, if that is a process.
   int process = -1;
-  // Locks of flock do not interact with the others.
-  bool is_flock = false;
   int16_t type = F_UNLCK;
   int64_t first = 0;
   int64_t last = INT64_MAX;
 
-  bool IsOnSameFile(const LockedRange& other) const {
-    return file == other.file && is_flock == other.is_flock;
-  }
   bool Overlaps(const LockedRange& other) const {
     return first <= other.last && other.first <= last;
   }
   bool Touches(const LockedRange& other) const {
     return first - 1 <= other.last && other.first - 1 <= last;
   }
+  bool Covers(const LockedRange& other) const { return first <= other.first && other.last <= last; }
 };
 
-struct HeldLock : LockedRange, ListNode<>, Allocated {
-  explicit HeldLock(const LockedRange& range) : LockedRange(range) {}
+// Locks of flock do not interact with the others.
+enum class Family : bool { kRecord, kFlock };
+
+class FileLocks;
+
+struct HeldLock : LockedRange, OwnedLock, ListNode<>, Allocated {
+  HeldLock(FileLocks& locks, const LockedRange& range);
+
+  const Ref<FileLocks> file;
 };
 
-// An owner's locks on a file never overlap, and those that touch have different types.
-constinit List<HeldLock> held_locks;
-constinit List<HeldLock> awaited_locks;
-constinit WaitQueue lock_waiters;
+// A call that waits for a lock. It is queued, at its file and its owner, until it is woken.
+struct Request : LockedRange, OwnedLock, IntervalNode {
+  Request(FileLocks& locks, const LockedRange& range) : LockedRange(range), file(locks) {}
 
-// The conflicting lock that starts first.
-const LockedRange* FindConflict(const LockedRange& wanted) {
-  const LockedRange* found = nullptr;
-  for (const HeldLock& held : held_locks) {
-    if (held.IsOnSameFile(wanted) && held.owner != wanted.owner && held.Overlaps(wanted) &&
-        (held.type == F_WRLCK || wanted.type == F_WRLCK) &&
-        (found == nullptr || held.first < found->first)) {
-      found = &held;
+  FileLocks& file;
+  Task& task = *current_task;
+  bool is_queued = false;
+};
+
+// The requests that were woken in place of others. Each must wake those if it gets no lock.
+constinit List<OwnedLock, OwnedLock> successors;
+constinit HashIndex<FileLocks> locked_files;
+
+// A file's locks of one family, and the requests for them. Like Linux, it searches the held locks
+// one by one.
+class FileLocks final : public RefCounted {
+ public:
+  // Null if the file has no lock.
+  static Ref<FileLocks> Find(FileId id, Family family) {
+    for (FileLocks& locks : locked_files.Find(id.key())) {
+      if (locks.id_ == id && locks.family_ == family) return &locks;
     }
+    return nullptr;
   }
-  return found;
-}
 
-// Replaces what the owner holds in the range.
-void Apply(LockedRange wanted) {
-  for (HeldLock& held : held_locks) {
-    if (!held.IsOnSameFile(wanted) || held.owner != wanted.owner) continue;
-    if (held.type == wanted.type && held.Touches(wanted)) {
-      wanted.first = std::min(wanted.first, held.first);
-      wanted.last = std::max(wanted.last, held.last);
-      delete &held;
-    } else if (held.Overlaps(wanted)) {
-      if (held.last > wanted.last) {
-        auto* const rest = new HeldLock(static_cast<const LockedRange&>(held));
-        rest->first = wanted.last + 1;
-        held_locks.PushFront(*rest);
+  static Ref<FileLocks> Of(FileId id, Family family) {
+    const Ref<FileLocks> found = Find(id, family);
+    return found ? found : MakeRef<FileLocks>(id, family);
+  }
+
+  FileLocks(FileId id, Family family) : id_(id), family_(family) {
+    locked_files.Insert(*this, link_, id.key());
+  }
+
+  // The conflicting lock that starts first.
+  const LockedRange* FindConflict(const LockedRange& wanted) {
+    const LockedRange* found = nullptr;
+    for (const HeldLock& held : held_) {
+      if (held.owner != wanted.owner && held.Overlaps(wanted) &&
+          (held.type == F_WRLCK || wanted.type == F_WRLCK) &&
+          (found == nullptr || held.first < found->first)) {
+        found = &held;
       }
-      held.last = wanted.first - 1;
-      if (held.last < held.first) delete &held;
+    }
+    return found;
+  }
+
+  // Also unlocks.
+  long Acquire(const LockedRange& wanted, bool waits) {
+    if (wanted.type != F_UNLCK && FindConflict(wanted) != nullptr) {
+      return waits ? Await(wanted) : -EAGAIN;
+    }
+    Apply(wanted);
+    return 0;
+  }
+
+  void Remove(HeldLock& held) {
+    const LockedRange released = held;
+    delete &held;
+    WakeRequests(released);
+  }
+
+  // Wakes the requests in the range that would no longer wait. It stops at a lock or a woken
+  // request that keeps all others waiting, so that a release among many waiting threads wakes only
+  // one.
+  void WakeRequests(const LockedRange& range) {
+    Vector<Request*> woken;
+    Request* successor = nullptr;
+    for (Request& request : requests_.In(range.first - 1, range.last)) {
+      const LockedRange* const blocker = FindConflict(request);
+      if (blocker == nullptr || LeadsTo(blocker, request.owner)) {
+        woken.push_back(&request);
+        request.Unlink();
+      }
+      if (blocker != nullptr ? Excludes(*blocker, range)
+                             : !request.task.stopped && Excludes(request, range)) {
+        if (blocker == nullptr) successor = &request;
+        break;
+      }
+    }
+    for (Request* const request : woken) {
+      Dequeue(*request);
+      Wake(request->task);
+    }
+    if (successor != nullptr) successors.PushBack(*successor);
+  }
+
+ private:
+  // Replaces what the owner holds in the range.
+  void Apply(LockedRange wanted) {
+    const LockedRange changed = wanted;
+    bool releases = false;
+    for (HeldLock& held : held_) {
+      if (held.owner != wanted.owner) continue;
+      if (held.type == wanted.type && held.Touches(wanted)) {
+        wanted.first = std::min(wanted.first, held.first);
+        wanted.last = std::max(wanted.last, held.last);
+        delete &held;
+      } else if (held.Overlaps(wanted)) {
+        releases = true;
+        if (held.last > wanted.last) {
+          auto* const rest = new HeldLock(*this, held);
+          rest->first = wanted.last + 1;
+          held_.PushFront(*rest);
+        }
+        held.last = wanted.first - 1;
+        if (held.last < held.first) delete &held;
+      }
+    }
+    if (wanted.type != F_UNLCK) held_.PushBack(*new HeldLock(*this, wanted));
+    if (releases) WakeRequests(changed);
+  }
+
+  long Await(const LockedRange& wanted) {
+    Request request(*this, wanted);
+    bool is_successor = false;
+    for (long result = 0;;) {
+      const LockedRange* const blocker = FindConflict(wanted);
+      if (result == 0 && LeadsTo(blocker, wanted.owner)) result = -EDEADLK;
+      if (result == 0 && blocker == nullptr) Apply(wanted);
+      if (is_successor) WakeRequests(wanted);
+      if (result < 0 || blocker == nullptr) return result;
+      Enqueue(request);
+      result = Block(kNever, "a file lock");
+      if (request.is_queued) Dequeue(request);
+      is_successor = request.linked();
+      request.Unlink();
     }
   }
-  if (wanted.type != F_UNLCK) held_locks.PushBack(*new HeldLock(wanted));
-  lock_waiters.Notify();
-}
 
-// Whether the process that holds the lock waits, perhaps through others, for the calling one. As on
-// Linux, the search is bounded and knows only record locks.
-bool WouldDeadlock(const LockedRange& wanted) {
-  constexpr int kLongestCycle = 10;
-  const LockedRange* blocker = FindConflict(wanted);
-  for (int step = 0; step < kLongestCycle && blocker != nullptr && blocker->process > 0; ++step) {
-    if (blocker->owner == wanted.owner) return true;
-    const void* const holder = std::exchange(blocker, nullptr)->owner;
-    for (const HeldLock& awaited : awaited_locks) {
-      if (awaited.owner == holder) blocker = FindConflict(awaited);
+  void Enqueue(Request& request) {
+    // The tree's intervals are half-open, and `last` may be the largest number.
+    requests_.Insert(request, request.first - 1, request.last);
+    request.owner->awaited.PushBack(request);
+    request.is_queued = true;
+    if (request.type == F_RDLCK) ++waiting_readers_;
+  }
+
+  void Dequeue(Request& request) {
+    requests_.Remove(request);
+    request.Unlink();
+    request.is_queued = false;
+    if (request.type == F_RDLCK) --waiting_readers_;
+  }
+
+  // Whether the lock conflicts with every request that overlaps the range.
+  bool Excludes(const LockedRange& lock, const LockedRange& range) const {
+    return lock.Covers(range) && lock.owner->awaited.empty() &&
+           (lock.type == F_WRLCK || waiting_readers_ == 0);
+  }
+
+  // Whether the process that holds the lock waits, perhaps through others, for `owner`. As on
+  // Linux, the search is bounded and knows only record locks.
+  static bool LeadsTo(const LockedRange* blocker, const LockOwner* owner) {
+    constexpr int kLongestCycle = 10;
+    for (int step = 0; step < kLongestCycle && blocker != nullptr && blocker->process > 0; ++step) {
+      if (blocker->owner == owner) return true;
+      const auto* const awaited = static_cast<Request*>(blocker->owner->awaited.back());
+      blocker = awaited != nullptr ? awaited->file.FindConflict(*awaited) : nullptr;
     }
+    return false;
   }
-  return false;
-}
 
-long Acquire(const LockedRange& wanted, bool waits) {
-  while (wanted.type != F_UNLCK && FindConflict(wanted) != nullptr) {
-    if (!waits) return -EAGAIN;
-    if (WouldDeadlock(wanted)) return -EDEADLK;
-    HeldLock awaited(wanted);
-    awaited_locks.PushBack(awaited);
-    RETURN_IF_ERROR(lock_waiters.Wait(kAllEvents, kNever, "a file lock"));
-  }
-  Apply(wanted);
-  return 0;
+  const FileId id_;
+  const Family family_;
+  HashLink link_;
+  // An owner's locks never overlap, and those that touch have different types.
+  List<HeldLock> held_;
+  IntervalTree<Request> requests_;
+  size_t waiting_readers_ = 0;
+};
+
+HeldLock::HeldLock(FileLocks& locks, const LockedRange& range) : LockedRange(range), file(&locks) {
+  owner->held.PushBack(*this);
 }
 
 long ReadRange(PathFile& file, const struct flock& request, LockedRange& range) {
@@ -127,21 +239,18 @@ long ReadRange(PathFile& file, const struct flock& request, LockedRange& range) 
     range.first += request.l_len;
     if (range.first < 0) return -EINVAL;
   }
-  range.file = file.inode().id();
   range.type = request.l_type;
   return range.type == F_RDLCK || range.type == F_WRLCK || range.type == F_UNLCK ? 0 : -EINVAL;
 }
 
-void ReleaseLocksOf(const void* owner) {
-  for (HeldLock& held : held_locks) {
-    if (held.owner != owner) continue;
-    delete &held;
-    lock_waiters.Notify();
+void ReleaseLocksOf(LockOwner& owner) {
+  for (OwnedLock& owned : owner.held) {
+    auto& held = static_cast<HeldLock&>(owned);
+    Ref<FileLocks>(held.file)->Remove(held);
   }
 }
 
-void DescribeConflict(const LockedRange& wanted, struct flock& answer) {
-  const LockedRange* const found = FindConflict(wanted);
+void DescribeConflict(const LockedRange* found, struct flock& answer) {
   answer.l_type = found != nullptr ? found->type : int16_t{F_UNLCK};
   if (found == nullptr) return;
   answer.l_whence = SEEK_SET;
@@ -159,53 +268,65 @@ long ControlLocks(PathFile& file, int command, UserAddress argument) {
   struct flock request;
   RETURN_IF_ERROR(address.Read(request));
   LockedRange wanted;
-  wanted.owner = of_file ? static_cast<const void*>(&file) : &CurrentProcess();
+  wanted.owner = of_file ? &file.locks() : &CurrentProcess().locks;
   if (!of_file) wanted.process = ProcessId();
   RETURN_IF_ERROR(ReadRange(file, request, wanted));
   if (of_file && request.l_pid != 0) return -EINVAL;
+  const Ref<FileLocks> locks = FileLocks::Of(file.inode().id(), Family::kRecord);
   if (command == F_GETLK || command == F_OFD_GETLK) {
     if (wanted.type == F_UNLCK) return -EINVAL;
-    DescribeConflict(wanted, request);
+    DescribeConflict(locks->FindConflict(wanted), request);
     return address.Write(request);
   }
   if (wanted.type == F_RDLCK && !file.readable()) return -EBADF;
   if (wanted.type == F_WRLCK && !file.writable()) return -EBADF;
-  return Acquire(wanted, command == F_SETLKW || command == F_OFD_SETLKW);
+  return locks->Acquire(wanted, command == F_SETLKW || command == F_OFD_SETLKW);
 }
 
 bool HoldsLocks(const File& file) {
-  for (const HeldLock& held : held_locks) {
-    if (held.owner == &file) return true;
-  }
-  return false;
+  return file.kind() == File::Kind::kPath &&
+         !static_cast<const PathFile&>(file).locks().held.empty();
 }
 
 void ReleaseProcessLocks(PathFile& file) {
-  for (HeldLock& held : held_locks) {
-    if (held.owner != &CurrentProcess() || held.file != file.inode().id()) continue;
-    delete &held;
-    lock_waiters.Notify();
+  LockOwner& owner = CurrentProcess().locks;
+  if (owner.held.empty()) return;
+  if (const Ref<FileLocks> locks = FileLocks::Find(file.inode().id(), Family::kRecord)) {
+    locks->Acquire({.owner = &owner}, false);
   }
 }
 
-void ReleaseAllProcessLocks() { ReleaseLocksOf(&CurrentProcess()); }
+void ReleaseAllProcessLocks() { ReleaseLocksOf(CurrentProcess().locks); }
 
-void ReleaseFileLocks(PathFile& file) { ReleaseLocksOf(&file); }
+void ReleaseFileLocks(PathFile& file) { ReleaseLocksOf(file.locks()); }
+
+void PassOverStoppedLockRequests() {
+  Vector<Request*> stopped;
+  for (OwnedLock& successor : successors) {
+    auto& request = static_cast<Request&>(successor);
+    if (request.task.stopped) stopped.push_back(&request);
+  }
+  for (Request* const request : stopped) {
+    request->Unlink();
+    request->file.WakeRequests(*request);
+  }
+}
 
 SYSTEM_CALL(flock, (int descriptor, int operation)) {
   const int kind = operation & ~LOCK_NB;
   if (kind != LOCK_SH && kind != LOCK_EX && kind != LOCK_UN) return -EINVAL;
   const Ref<File> file = GetFile(descriptor);
   if (!file) return -EBADF;
-  const PathFile* const opened = PathFile::From(file.get());
+  PathFile* const opened = PathFile::From(file.get());
   // A socket or a stream has only this open file, so nothing can conflict.
   if (opened == nullptr) return 0;
-  LockedRange wanted{.file = opened->inode().id(), .owner = opened, .is_flock = true};
+  const Ref<FileLocks> locks = FileLocks::Of(opened->inode().id(), Family::kFlock);
+  LockedRange wanted{.owner = &opened->locks()};
   // As on Linux, a conversion gives up the present lock first.
-  Apply(wanted);
+  locks->Acquire(wanted, false);
   if (kind == LOCK_UN) return 0;
   wanted.type = kind == LOCK_SH ? F_RDLCK : F_WRLCK;
-  return Acquire(wanted, (operation & LOCK_NB) == 0);
+  return locks->Acquire(wanted, (operation & LOCK_NB) == 0);
 }
 
 }  // namespace kernel

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/hash_index.h"
+#include "base/interval_tree.h"
 #include "fs/context.h"
 #include "fs/entry.h"
 #include "fs/regular_file.h"
@@ -23,6 +25,22 @@ constinit uint64_t last_number = 0;
 constinit uint64_t bytes_in_use = 0;
 
 Timespec WallTime() { return ToTimespec(host::WallClock()); }
+
+class MemoryInode;
+
+// A name in a directory.
+struct Child : IntervalNode, Allocated {
+  String name;
+  Ref<MemoryInode> inode;
+  const MemoryInode* directory = nullptr;
+  // Its place in listings. A later name has a higher one.
+  int64_t place = 0;
+  HashLink link;
+};
+
+// By directory and name.
+constinit HashIndex<Child> names;
+constinit int64_t next_place = 0;
 
 // One class for all types, since it is linked into every program that opens a file.
 class MemoryInode final : public Inode {
@@ -105,8 +123,8 @@ class MemoryInode final : public Inode {
     return 0;
   }
 
-  long List(Vector<DirectoryEntry>& entries) override {
-    for (const Child& child : children_) AddEntry(entries, child.name, child.inode->type());
+  long StartListing(Ref<Listing>& listing) override {
+    listing = MakeRef<Children>(*this);
     return 0;
   }
 
@@ -128,37 +146,49 @@ class MemoryInode final : public Inode {
   }
 
   long Rename(std::string_view name, Inode& to, std::string_view new_name, bool exchange) override {
-    const Child* const source = Find(name);
-    const Child* const target = Of(to).Find(new_name);
+    Child* const source = Find(name);
+    Child* const target = Of(to).Find(new_name);
     if (source == nullptr || (exchange && target == nullptr)) return -ENOENT;
     const Ref<MemoryInode> moved = source->inode;
     const Ref<MemoryInode> other = target != nullptr ? target->inode : nullptr;
     if (moved.get() == other.get()) return 0;
+    if (other && !exchange) RETURN_IF_ERROR(other->PrepareRemoval(moved->is_directory()));
+    // A name that stays keeps its place, so that no listing misses it.
     if (exchange) {
-      Of(to).Take(new_name);
-    } else if (other) {
-      RETURN_IF_ERROR(to.Remove(new_name, moved->is_directory()));
+      Replace(*source, *other);
+    } else {
+      Take(*source);
     }
-    Take(name);
-    if (exchange) Add(name, *other);
-    return Of(to).Add(new_name, *moved);
+    if (target == nullptr) return Of(to).Add(new_name, *moved);
+    Of(to).Replace(*target, *moved);
+    return 0;
   }
 
   long Remove(std::string_view name, bool directory) override {
-    const Child* const found = Find(name);
+    Child* const found = Find(name);
     if (found == nullptr) return -ENOENT;
-    MemoryInode& inode = *found->inode;
-    if (inode.is_directory() != directory) return directory ? -ENOTDIR : -EISDIR;
-    if (!inode.children_.empty()) return -ENOTEMPTY;
-    if (directory) --inode.status_.links;
-    Take(name);
+    RETURN_IF_ERROR(found->inode->PrepareRemoval(directory));
+    Take(*found);
     return 0;
   }
 
  private:
-  struct Child : ListNode<>, Allocated {
-    String name;
-    Ref<MemoryInode> inode;
+  class Children final : public Listing {
+   public:
+    explicit Children(MemoryInode& directory) : directory_(&directory) {}
+
+    long Continue(Vector<DirectoryEntry>& entries) override {
+      if (const Child* const child = directory_->children_.In(next_, end_).front()) {
+        AddEntry(entries, child->name, child->inode->type());
+        next_ = child->place + 1;
+      }
+      return 0;
+    }
+
+   private:
+    const Ref<MemoryInode> directory_;
+    int64_t next_ = 0;
+    const int64_t end_ = next_place;
   };
 
   ~MemoryInode() override { SetStored(0); }
@@ -195,10 +225,18 @@ class MemoryInode final : public Inode {
   }
 
   Child* Find(std::string_view name) {
-    for (Child& child : children_) {
-      if (child.name == name) return &child;
+    for (Child& child : names.Find(KeyOfName(this, name))) {
+      if (child.directory == this && child.name == name) return &child;
     }
     return nullptr;
+  }
+
+  // Checks that the inode may lose its name, and drops a directory's link to itself.
+  long PrepareRemoval(bool as_directory) {
+    if (is_directory() != as_directory) return as_directory ? -ENOTDIR : -EISDIR;
+    if (!children_.empty()) return -ENOTEMPTY;
+    if (as_directory) --status_.links;
+    return 0;
   }
 
   void CountLink(MemoryInode& inode, int change) {
@@ -213,16 +251,25 @@ class MemoryInode final : public Inode {
     auto* const child = new Child;
     child->name.append(name);
     child->inode = &inode;
-    children_.PushBack(*child);
+    child->directory = this;
+    child->place = next_place++;
+    children_.Insert(*child, child->place, child->place + 1);
+    names.Insert(*child, child->link, KeyOfName(this, name));
     inode.had_name_ = true;
     CountLink(inode, 1);
     return 0;
   }
 
-  void Take(std::string_view name) {
-    const Child* const child = Find(name);
-    CountLink(*child->inode, -1);
-    delete child;
+  void Replace(Child& child, MemoryInode& inode) {
+    CountLink(*child.inode, -1);
+    child.inode = &inode;
+    CountLink(inode, 1);
+  }
+
+  void Take(Child& child) {
+    CountLink(*child.inode, -1);
+    children_.Remove(child);
+    delete &child;
   }
 
   Status status_;
@@ -231,7 +278,7 @@ class MemoryInode final : public Inode {
   // The first stored_ bytes of the file; the rest are zeros.
   Buffer data_;
   size_t stored_ = 0;
-  kernel::List<Child> children_;
+  IntervalTree<Child> children_;
 };
 
 }  // namespace

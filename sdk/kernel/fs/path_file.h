@@ -4,14 +4,16 @@
 #ifndef BACKTAB_KERNEL_FS_PATH_FILE_H_
 #define BACKTAB_KERNEL_FS_PATH_FILE_H_
 
+#include "base/hash_index.h"
 #include "base/list.h"
 #include "fd/file.h"
 #include "fs/entry.h"
 #include "fs/inode.h"
+#include "fs/lock_owner.h"
 
 namespace kernel {
 
-// Its list node belongs to write_access.cc.
+// Its list node and its hash link belong to write_access.cc.
 class PathFile : public File, public ListNode<PathFile> {
  public:
   PathFile(Entry& entry, int flags) : File(Kind::kPath, flags), entry_(&entry) {}
@@ -26,6 +28,10 @@ class PathFile : public File, public ListNode<PathFile> {
   Entry& entry() const { return *entry_; }
   Inode& inode() const { return entry_->inode(); }
 
+  LockOwner& locks() { return locks_; }
+  const LockOwner& locks() const { return locks_; }
+  HashLink& link() { return link_; }
+
   long Stat(Status& status) override;
   long Control(int command, UserAddress argument) override;
   bool CanPoll() const override;
@@ -33,6 +39,8 @@ class PathFile : public File, public ListNode<PathFile> {
 
  private:
   Ref<Entry> entry_;
+  LockOwner locks_;
+  HashLink link_;
 };
 
 }  // namespace kernel

@@ -1,35 +1,34 @@
 #include "fs/remembered_modes.h"
 
+#include "base/hash_index.h"
+
 namespace kernel {
 namespace {
 
 struct Remembered : Allocated {
   FileId id;
   uint32_t mode = 0;
-  Remembered* next = nullptr;
+  HashLink link;
 };
 
-// A hash table with chaining.
-constexpr size_t kBuckets = 256;
-constinit Remembered* buckets[kBuckets] = {};
-constinit bool remembers = false;
+constinit HashIndex<Remembered> records;
 
-// The link that points to the file's record, or the null at the end of its chain.
-Remembered*& Find(FileId id) {
-  Remembered** link = &buckets[id.inode % kBuckets];
-  while (*link != nullptr && (*link)->id != id) link = &(*link)->next;
-  return *link;
+Remembered* Find(FileId id) {
+  for (Remembered& record : records.Find(id.key())) {
+    if (record.id == id) return &record;
+  }
+  return nullptr;
 }
 
 }  // namespace
 
 void RememberMode(FileId id, uint32_t mode) {
-  Remembered*& record = Find(id);
+  Remembered* record = Find(id);
   if (record == nullptr) {
     if (mode == 0) return;
     record = new Remembered;
     record->id = id;
-    remembers = true;
+    records.Insert(*record, record->link, id.key());
   }
   record->mode = mode;
 }
@@ -39,6 +38,6 @@ uint32_t RecallMode(FileId id) {
   return record != nullptr ? record->mode : 0;
 }
 
-bool RemembersModes() { return remembers; }
+bool RemembersModes() { return !records.empty(); }
 
 }  // namespace kernel

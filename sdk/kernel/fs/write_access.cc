@@ -2,30 +2,34 @@
 
 #include <cerrno>
 
-#include "system_call.h"
-
 namespace kernel {
 namespace {
 
 constinit List<PathFile, PathFile> writers;
-constinit List<PathFile, PathFile> programs;
+constinit HashIndex<PathFile> programs;
 
-long CheckAbsent(List<PathFile, PathFile>& files, Inode& inode) {
-  for (const PathFile& file : files) {
-    if (file.inode().volume() == inode.volume() && file.inode().id() == inode.id()) return -ETXTBSY;
-  }
-  return 0;
+bool IsOn(const PathFile& file, Inode& inode) {
+  return file.inode().volume() == inode.volume() && file.inode().id() == inode.id();
 }
 
 }  // namespace
 
-long CheckWriteAccess(Inode& inode) { return CheckAbsent(programs, inode); }
+long CheckWriteAccess(Inode& inode) {
+  if (programs.empty()) return 0;
+  for (const PathFile& program : programs.Find(inode.id().key())) {
+    if (IsOn(program, inode)) return -ETXTBSY;
+  }
+  return 0;
+}
 
+// Writers are not indexed, since the id would cost each `open` a call to the host.
 void TakeWriteAccess(PathFile& file) { writers.PushBack(file); }
 
 long DenyWriteAccess(PathFile& file) {
-  RETURN_IF_ERROR(CheckAbsent(writers, file.inode()));
-  programs.PushBack(file);
+  for (const PathFile& writer : writers) {
+    if (IsOn(writer, file.inode())) return -ETXTBSY;
+  }
+  programs.Insert(file, file.link(), file.inode().id().key());
   return 0;
 }
 

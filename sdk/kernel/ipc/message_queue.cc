@@ -1,4 +1,5 @@
-// POSIX message queues, with Linux's default limits for an unprivileged user.
+// POSIX message queues, with Linux's default limits for an unprivileged user. As on Linux, a call
+// completes the transfer of the first thread that waits for it, so that only one thread wakes.
 
 #include <signal.h>
 #include <sys/stat.h>
@@ -7,6 +8,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/hash_index.h"
 #include "fd/table.h"
 #include "fs/context.h"
 #include "net/families.h"
@@ -58,6 +60,25 @@ struct Message {
   Vector<uint8_t> bytes;
 };
 
+// A call that waits to send its message, or to receive one.
+struct Transfer : ListNode<> {
+  Message message{};
+  Task& task = *current_task;
+  bool done = false;
+};
+
+// Marks the first of the transfers as done, and wakes its thread. Null if there is none.
+Transfer* CompleteFirst(List<Transfer>& waiting) {
+  while (Transfer* const transfer = waiting.PopFront()) {
+    // A thread that is awake or stopped looks at the queue when it runs, unless it is about to end.
+    if (!transfer->task.blocked || transfer->task.stopped) continue;
+    transfer->done = true;
+    Wake(transfer->task);
+    return transfer;
+  }
+  return nullptr;
+}
+
 class QueueFile;
 
 // The capacity of all queues, for RLIMIT_MSGQUEUE.
@@ -73,6 +94,15 @@ struct Queue : RefCounted {
   }
   ~Queue() override { total_capacity -= most_messages * message_size; }
 
+  Events Readiness() const {
+    return (messages.empty() ? 0 : kReadable) | (messages.size() < most_messages ? kWritable : 0);
+  }
+
+  // Each of these needs a queue that is ready for it.
+  void Put(Message message);
+  Message Take();
+  void Insert(Message message);
+
   void Notify(Events events);
   // Notifies the registered process, if any, and forgets it.
   void EndRegistration(Cause cause);
@@ -83,19 +113,21 @@ struct Queue : RefCounted {
   const size_t message_size;
   // In the order in which they are received.
   Vector<Message> messages;
+  List<Transfer> senders;
+  List<Transfer> receivers;
+  // The open files that have been polled.
   List<QueueFile> files;
-  // A message that a waiting thread is about to receive causes no notification.
-  size_t waiting_receivers = 0;
   Registration registration;
+  HashLink by_name;
 };
 
-constinit Vector<Ref<Queue>> named_queues;
+// Each has a reference for its name.
+constinit HashIndex<Queue> named_queues;
+constinit size_t name_count = 0;
 
 class QueueFile final : public File, public ListNode<> {
  public:
-  QueueFile(Queue& queue, int flags) : File(Kind::kMessageQueue, flags), queue_(&queue) {
-    queue.files.PushBack(*this);
-  }
+  QueueFile(Queue& queue, int flags) : File(Kind::kMessageQueue, flags), queue_(&queue) {}
   ~QueueFile() override { Unlink(); }
 
   // Null if the descriptor is not a queue's.
@@ -113,19 +145,22 @@ class QueueFile final : public File, public ListNode<> {
   }
 
   Events Readiness(Events /*interest*/) override {
-    return (queue_->messages.empty() ? 0 : kReadable) |
-           (queue_->messages.size() < queue_->most_messages ? kWritable : 0);
+    if (!linked()) queue_->files.PushBack(*this);
+    return queue_->Readiness();
   }
 
   void DescriptorClosed() override {
     if (queue_->registration.process == ProcessId()) queue_->EndRegistration(Cause::kRemoval);
   }
 
-  // Waits until a message can be sent or received. A ready queue is no timeout or interruption.
-  long Await(Events events, Nanoseconds deadline) {
-    for (long result = 0; (Readiness(events) & events) == 0;) {
+  // Waits until the queue is ready, or the transfer is done. Neither is a timeout or interruption.
+  long Await(Events events, Transfer& transfer, Nanoseconds deadline) {
+    for (long result = 0; !transfer.done && (queue_->Readiness() & events) == 0;) {
       RETURN_IF_ERROR(result);
-      result = WaitFor(events, "a message queue", deadline);
+      if (nonblocking()) return -EAGAIN;
+      (events == kReadable ? queue_->receivers : queue_->senders).PushBack(transfer);
+      result = Block(deadline, "a message queue");
+      transfer.Unlink();
     }
     return 0;
   }
@@ -138,6 +173,32 @@ void Queue::Notify(Events events) {
   for (QueueFile& file : files) file.waiters().Notify(events);
 }
 
+void Queue::Put(Message message) {
+  if (Transfer* const receiver = CompleteFirst(receivers)) {
+    receiver->message = std::move(message);
+    return;
+  }
+  if (messages.empty()) EndRegistration(Cause::kMessage);
+  Insert(std::move(message));
+}
+
+void Queue::Insert(Message message) {
+  const auto is_later = [&](const Message& other) { return other.priority < message.priority; };
+  messages.insert(std::ranges::find_if(messages, is_later), std::move(message));
+  Notify(kReadable);
+}
+
+Message Queue::Take() {
+  Message message = std::move(messages.front());
+  messages.erase(messages.begin());
+  if (Transfer* const sender = CompleteFirst(senders)) {
+    Insert(std::move(sender->message));
+  } else {
+    Notify(kWritable);
+  }
+  return message;
+}
+
 long ReadName(UserAddress address, String& name) {
   RETURN_IF_ERROR(CopyStringIn(name, address, kLongestPath));
   if (name.empty()) return -ENOENT;
@@ -145,22 +206,26 @@ long ReadName(UserAddress address, String& name) {
   return name.size() > kLongestName ? -ENAMETOOLONG : 0;
 }
 
-Vector<Ref<Queue>>::iterator FindQueue(const String& name) {
-  return std::find_if(named_queues.begin(), named_queues.end(),
-                      [&](const Ref<Queue>& queue) { return queue->name == name; });
+Queue* FindQueue(const String& name) {
+  for (Queue& queue : named_queues.Find(KeyOfName(nullptr, name))) {
+    if (queue.name == name) return &queue;
+  }
+  return nullptr;
 }
 
 long CreateQueue(String name, uint32_t mode, User<Attributes> attributes, Ref<Queue>& queue) {
   Attributes limits;
   if (attributes) RETURN_IF_ERROR(attributes.Read(limits));
-  if (named_queues.size() == kMostQueues) return -ENOSPC;
+  if (name_count == kMostQueues) return -ENOSPC;
   if (limits.most_messages <= 0 || limits.most_messages > kMostMessages ||
       limits.message_size <= 0 || limits.message_size > kLargestMessage) {
     return -EINVAL;
   }
   queue = MakeRef<Queue>(std::move(name), mode & 07777 & ~CreationMask(), limits);
   if (total_capacity > SoftLimit(RLIMIT_MSGQUEUE)) return -EMFILE;
-  named_queues.push_back(queue);
+  named_queues.Insert(*queue, queue->by_name, KeyOfName(nullptr, queue->name));
+  queue->Retain();
+  ++name_count;
   return 0;
 }
 
@@ -205,11 +270,10 @@ SYSTEM_CALL(mq_open, (UserAddress address, int flags, uint32_t mode, User<Attrib
   String name;
   RETURN_IF_ERROR(ReadName(address, name));
   if (!Descriptors().HasRoom()) return -EMFILE;
-  Ref<Queue> queue;
-  if (const auto found = FindQueue(name); found != named_queues.end()) {
+  Ref<Queue> queue = FindQueue(name);
+  if (queue) {
     if ((flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL)) return -EEXIST;
     if ((flags & 3) == 3) return -EINVAL;
-    queue = *found;
   } else {
     if ((flags & O_CREAT) == 0) return -ENOENT;
     RETURN_IF_ERROR(CreateQueue(std::move(name), mode, attributes, queue));
@@ -220,9 +284,11 @@ SYSTEM_CALL(mq_open, (UserAddress address, int flags, uint32_t mode, User<Attrib
 SYSTEM_CALL(mq_unlink, (UserAddress address)) {
   String name;
   RETURN_IF_ERROR(ReadName(address, name));
-  const auto found = FindQueue(name);
-  if (found == named_queues.end()) return -ENOENT;
-  named_queues.erase(found);
+  Queue* const queue = FindQueue(name);
+  if (queue == nullptr) return -ENOENT;
+  queue->by_name.Unlink();
+  queue->Release();
+  --name_count;
   return 0;
 }
 
@@ -235,15 +301,11 @@ SYSTEM_CALL(mq_timedsend_time64, (int descriptor, UserAddress bytes, size_t size
   if (!file || !file->writable()) return -EBADF;
   Queue& queue = file->queue();
   if (size > queue.message_size) return -EMSGSIZE;
-  Message message{priority, Vector<uint8_t>(size)};
-  RETURN_IF_ERROR(CopyIn(message.bytes.data(), bytes, size));
-  RETURN_IF_ERROR(file->Await(kWritable, deadline));
-  if (queue.messages.size() == queue.waiting_receivers) queue.EndRegistration(Cause::kMessage);
-  queue.messages.insert(
-      std::find_if(queue.messages.begin(), queue.messages.end(),
-                   [&](const Message& other) { return other.priority < priority; }),
-      std::move(message));
-  queue.Notify(kReadable);
+  Transfer transfer;
+  transfer.message = {priority, Vector<uint8_t>(size)};
+  RETURN_IF_ERROR(CopyIn(transfer.message.bytes.data(), bytes, size));
+  RETURN_IF_ERROR(file->Await(kWritable, transfer, deadline));
+  if (!transfer.done) queue.Put(std::move(transfer.message));
   return 0;
 }
 
@@ -255,13 +317,9 @@ SYSTEM_CALL(mq_timedreceive_time64, (int descriptor, UserAddress bytes, size_t s
   if (!file || !file->readable()) return -EBADF;
   Queue& queue = file->queue();
   if (size < queue.message_size) return -EMSGSIZE;
-  ++queue.waiting_receivers;
-  const long result = file->Await(kReadable, deadline);
-  --queue.waiting_receivers;
-  RETURN_IF_ERROR(result);
-  const Message message = std::move(queue.messages.front());
-  queue.messages.erase(queue.messages.begin());
-  queue.Notify(kWritable);
+  Transfer transfer;
+  RETURN_IF_ERROR(file->Await(kReadable, transfer, deadline));
+  const Message message = transfer.done ? std::move(transfer.message) : queue.Take();
   if (priority) RETURN_IF_ERROR(priority.Write(message.priority));
   RETURN_IF_ERROR(CopyOut(bytes, message.bytes.data(), message.bytes.size()));
   return static_cast<long>(message.bytes.size());

@@ -20,6 +20,16 @@ constexpr Process* kProcesses[] = {&first_process};
 
 std::span<Process* const> Processes() { return kProcesses; }
 
+Process* FindProcess(int id) {
+  return id == 0 || id == first_process.id ? &first_process : nullptr;
+}
+
+Vector<Process*> ProcessesInGroup(int group) {
+  return Vector<Process*>(group == first_process.group ? 1 : 0, &first_process);
+}
+
+void SetGroup(Process& process, int group) { process.group = group; }
+
 void BeginProgram() {
   StartScheduler();
   // All time before the start counts as idle.

@@ -10,8 +10,10 @@
 
 #include "base/containers.h"
 #include "base/list.h"
+#include "base/slot_table.h"
 #include "fd/table.h"
 #include "fs/entry.h"
+#include "fs/lock_owner.h"
 #include "process/arguments.h"
 #include "process/identity.h"
 #include "process/limits.h"
@@ -38,6 +40,7 @@ struct ProcessSettings {
 struct Process {
   int id = kFirstProcessId;
   int parent_id = kInitProcessId;
+  // Change it with SetGroup.
   int group = kFirstProcessId;
   int session = kFirstProcessId;
 
@@ -59,11 +62,11 @@ struct Process {
   // Null for the root.
   Ref<Entry> working_directory;
   uint32_t creation_mask = 022;
+  LockOwner locks;
 
   ProcessSignals signals;
   SignalTimer* interval_timers[3] = {};
-  // By id; null where the id is free.
-  Vector<SignalTimer*> posix_timers;
+  SlotTable<SignalTimer*> posix_timers;
   CpuLimitTimer* cpu_limit_timer = nullptr;
 
   std::array<Limit, kResourceCount> limits = kInitialLimits;
@@ -108,6 +111,11 @@ std::span<Process* const> Processes();
 
 // Null if there is no such process. 0 is the calling one.
 Process* FindProcess(int id);
+
+// Also zombies.
+Vector<Process*> ProcessesInGroup(int group);
+
+void SetGroup(Process& process, int group);
 
 }  // namespace kernel
 

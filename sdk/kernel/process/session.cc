@@ -20,16 +20,17 @@ Process* ProcessOf(int id) {
 // Calls `visit` for the threads that the first two arguments of getpriority or setpriority name.
 template <typename Visit>
 void ForSelected(int kind, int id, Visit visit) {
-  for (Process* const process : Processes()) {
-    for (Thread& thread : process->threads) {
-      const int own = kind == PRIO_PROCESS ? thread.id
-                      : kind == PRIO_PGRP  ? process->group
-                                           : static_cast<int>(kUserId);
-      const int callers = kind == PRIO_PROCESS ? CurrentThread().id
-                          : kind == PRIO_PGRP  ? CurrentProcess().group
-                                               : own;
-      if (own == (id == 0 ? callers : id)) visit(thread);
+  const auto visit_all = [&](std::span<Process* const> processes) {
+    for (Process* const process : processes) {
+      for (Thread& thread : process->threads) visit(thread);
     }
+  };
+  if (kind == PRIO_PROCESS) {
+    if (Thread* const thread = FindThread(id)) visit(*thread);
+  } else if (kind == PRIO_PGRP) {
+    visit_all(ProcessesInGroup(id == 0 ? CurrentProcess().group : id));
+  } else if (id == 0 || id == static_cast<int>(kUserId)) {
+    visit_all(Processes());
   }
 }
 
@@ -51,7 +52,8 @@ SYSTEM_CALL(getsid, (int id)) {
 SYSTEM_CALL(setsid, ()) {
   Process& process = CurrentProcess();
   RETURN_IF_ERROR(CheckGroupChange(process, 0));
-  return process.session = process.group = process.id;
+  SetGroup(process, process.id);
+  return process.session = process.id;
 }
 
 SYSTEM_CALL(setpgid, (int id, int group)) {
@@ -60,7 +62,7 @@ SYSTEM_CALL(setpgid, (int id, int group)) {
   if (process == nullptr) return -ESRCH;
   if (group == 0) group = process->id;
   RETURN_IF_ERROR(CheckGroupChange(*process, group));
-  process->group = group;
+  SetGroup(*process, group);
   return 0;
 }
 

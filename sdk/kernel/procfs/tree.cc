@@ -89,6 +89,27 @@ std::string_view NameOf(std::string_view component) {
   return component == kProgramComponent ? ProgramName(FirstArguments()) : component;
 }
 
+// /proc/PID/fd, which may have a million names.
+class DescriptorListing final : public Listing {
+ public:
+  DescriptorListing(Subject subject, int end) : subject_(subject), end_(end) {}
+
+  long Continue(Vector<DirectoryEntry>& entries) override {
+    const Thread* const owner = subject_.Find();
+    if (owner == nullptr || IsZombie(*owner)) return 0;
+    while (next_ < end_ && owner->process.descriptors.Find(next_) == nullptr) ++next_;
+    if (next_ == end_) return 0;
+    AddEntry(entries, "", S_IFLNK);
+    AppendNumber(entries.back().name, next_++);
+    return 0;
+  }
+
+ private:
+  const Subject subject_;
+  int next_ = 0;
+  const int end_;
+};
+
 class Directory final : public SyntheticInode {
  public:
   // `prefix` is how the paths of its files begin, with the final slash.
@@ -148,6 +169,16 @@ class Directory final : public SyntheticInode {
     return is_process || prefix_ == kTasksPrefix ? -ESRCH : -ENOENT;
   }
 
+  long StartListing(Ref<Listing>& listing) override {
+    const Thread* const owner = subject_.Find();
+    if (owner == nullptr) return -ENOENT;
+    for (const GeneratedFile& file : GeneratedFiles()) {
+      if (!ComponentOf(file).starts_with(kDescriptorComponent)) continue;
+      listing = MakeRef<DescriptorListing>(subject_, owner->process.descriptors.size());
+    }
+    return 0;
+  }
+
   long List(Vector<DirectoryEntry>& entries) override {
     const Thread* const owner = subject_.Find();
     if (owner == nullptr) return -ENOENT;
@@ -171,11 +202,6 @@ class Directory final : public SyntheticInode {
         add(process.id);
         for (const Thread& thread : process.threads) {
           if (thread.id != process.id) add(thread.id);
-        }
-      } else if (component[0] == kDescriptorComponent) {
-        const int size = IsZombie(*owner) ? 0 : process.descriptors.size();
-        for (int descriptor = 0; descriptor < size; ++descriptor) {
-          if (process.descriptors.Find(descriptor) != nullptr) add(descriptor);
         }
       } else if (component[0] == kProcessComponent) {
         for (const Process* const listed : Processes()) add(listed->id);

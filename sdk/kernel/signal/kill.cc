@@ -41,9 +41,9 @@ long SendToThread(int process, int id, const SignalInfo& info) {
 }
 
 template <typename Select>
-long SendToAll(const SignalInfo& info, Select selects) {
+long SendToAll(std::span<Process* const> processes, const SignalInfo& info, Select selects) {
   long result = -ESRCH;
-  for (Process* const process : Processes()) {
+  for (Process* const process : processes) {
     if (selects(*process)) result = Send(*process, nullptr, info);
   }
   return result;
@@ -63,9 +63,8 @@ long SignalProcess(int id, const SignalInfo& info) { return SendToProcess(id, in
 long SignalGroup(int group, const SignalInfo& info) {
   // No shell could continue the first process's group, so there SIGTSTP only runs handlers.
   const bool needs_handler = group == kFirstProcessId && info.number == SIGTSTP;
-  const long result = SendToAll(info, [&](const Process& process) {
-    return process.group == group &&
-           (!needs_handler || (process.signals.handled & SetOf(SIGTSTP)) != 0);
+  const long result = SendToAll(ProcessesInGroup(group), info, [&](const Process& process) {
+    return !needs_handler || (process.signals.handled & SetOf(SIGTSTP)) != 0;
   });
   return needs_handler ? 0 : result;
 }
@@ -74,7 +73,8 @@ SYSTEM_CALL(kill, (int id, int number)) {
   const SignalInfo info = OwnSignal(number, SI_USER);
   if (id > 0 || id == INT_MIN) return SendToProcess(id, info);
   if (id != -1) return SignalGroup(id == 0 ? CurrentProcess().group : -id, info);
-  return SendToAll(info, [&](const Process& process) { return process.id != info.sender; });
+  return SendToAll(Processes(), info,
+                   [&](const Process& process) { return process.id != info.sender; });
 }
 
 SYSTEM_CALL(tkill, (int id, int number)) {

@@ -1,5 +1,7 @@
 #include "signal/pending.h"
 
+#include <algorithm>
+
 #include "process/placement.h"
 #include "process/process.h"
 #include "signal/send.h"
@@ -9,6 +11,16 @@
 
 namespace kernel {
 namespace {
+
+// Clears Task::interrupted if the thread has no handler to run. Returns whether only the process's
+// signals keep it set.
+bool DependsOnProcess(Thread& thread) {
+  if ((PendingSignals(thread) & ~thread.signals.mask) == 0) {
+    thread.task.interrupted = thread.task.killed;
+    return false;
+  }
+  return thread.task.interrupted && (thread.signals.queue.pending() & ~thread.signals.mask) == 0;
+}
 
 // Has the thread act on a pending signal. Returns false if it neither accepts nor awaits it.
 bool Offer(Thread& thread, int number) {
@@ -24,15 +36,24 @@ bool Offer(Thread& thread, int number) {
     if (is_default) TakeDefaultAction(number);
     return true;
   }
-  if (!awaited) thread.task.interrupted = true;
+  if (!awaited) {
+    thread.task.interrupted = true;
+    UpdateInterruption(thread);
+  }
   Wake(thread.task);
   return true;
 }
 
-// As on Linux, the main thread is asked first.
+// As on Linux, the main thread is asked first, and then the one that accepted the last signal.
 void OfferToAny(int number) {
+  if (Threads().empty() || Offer(*Threads().front(), number)) return;
+  int& last_target = Signals().last_target;
+  Thread* const last = last_target != 0 ? FindOwnThread(last_target) : nullptr;
+  if (last != nullptr && Offer(*last, number)) return;
   for (Thread& thread : Threads()) {
-    if (Offer(thread, number)) return;
+    if (!Offer(thread, number)) continue;
+    last_target = thread.id;
+    return;
   }
 }
 
@@ -88,9 +109,7 @@ ProcessSignals& Signals() { return CurrentProcess().signals; }
 
 void SendSignal(Thread* target, const SignalInfo& info) {
   SignalQueue* const queue = QueueFor(target, info.number);
-  if (queue == nullptr) return;
-  queue->Add(info);
-  Announce(target, info.number);
+  if (queue != nullptr && queue->Add(info)) Announce(target, info.number);
 }
 
 SignalQueue* SendSignal(Thread* target, QueuedSignal& entry) {
@@ -118,7 +137,10 @@ bool TakeSignal(Thread& thread, SignalSet set, SignalInfo& info) {
   }
   if (!Signals().queue.Take(set, info)) return false;
   // The signal may have been offered to another thread.
-  for (Thread& other : Threads()) UpdateInterruption(other);
+  std::erase_if(Signals().interrupted_threads, [](int id) {
+    Thread* const other = FindOwnThread(id);
+    return other == nullptr || !DependsOnProcess(*other);
+  });
   return true;
 }
 
@@ -155,9 +177,8 @@ void RestoreSignalMask(Thread& thread) {
 }
 
 void UpdateInterruption(Thread& thread) {
-  if ((PendingSignals(thread) & ~thread.signals.mask) == 0) {
-    thread.task.interrupted = thread.task.killed;
-  }
+  Vector<int>& ids = Signals().interrupted_threads;
+  if (DependsOnProcess(thread) && std::ranges::count(ids, thread.id) == 0) ids.push_back(thread.id);
 }
 
 long ReadSignalSet(User<SignalSet> address, size_t size, SignalSet& set) {

@@ -41,6 +41,10 @@ struct ProcessSignals {
   SignalSet ignored = kIgnoredByDefault;
   // The signals that were sent to the process as a whole.
   SignalQueue queue;
+  // The id of the thread that last accepted one of them in place of the main thread, or 0.
+  int last_target = 0;
+  // The ids of the threads that may be interrupted for these signals alone.
+  Vector<int> interrupted_threads;
   // Signal n has entry n - 1. Empty while all actions are the default.
   Vector<SignalAction> actions;
   // Notified whenever a signal is added to the queue of the process or of one of its threads.

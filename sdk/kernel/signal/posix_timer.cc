@@ -1,6 +1,5 @@
 // timer_create and its relatives. musl implements SIGEV_THREAD with SIGEV_THREAD_ID.
 
-#include <algorithm>
 #include <csignal>
 #include <cstdint>
 #include <ctime>
@@ -30,7 +29,7 @@ struct Itimerspec {
 };
 
 SignalTimer* FindTimer(size_t id) {
-  const Vector<SignalTimer*>& timers = CurrentProcess().posix_timers;
+  const std::span<SignalTimer* const> timers = CurrentProcess().posix_timers.slots();
   return id < timers.size() ? timers[id] : nullptr;
 }
 
@@ -65,9 +64,8 @@ long WriteSetting(User<Itimerspec> address, TimerSetting setting) {
 }  // namespace
 
 SYSTEM_CALL(timer_create, (int clock, User<Notification> address, User<int> result)) {
-  Vector<SignalTimer*>& posix_timers = CurrentProcess().posix_timers;
-  const auto id = static_cast<int>(std::find(posix_timers.begin(), posix_timers.end(), nullptr) -
-                                   posix_timers.begin());
+  SlotTable<SignalTimer*>& posix_timers = CurrentProcess().posix_timers;
+  const auto id = static_cast<int>(posix_timers.next());
   Notification notification{static_cast<uint32_t>(id), SIGALRM, SIGEV_SIGNAL, 0};
   if (address) RETURN_IF_ERROR(address.Read(notification));
   RETURN_IF_ERROR(CheckTimerClock(clock));
@@ -80,14 +78,13 @@ SYSTEM_CALL(timer_create, (int clock, User<Notification> address, User<int> resu
                           .sender = id,
                           .value = notification.value};
   const int thread_id = notification.method == SIGEV_THREAD_ID ? notification.thread_id : 0;
-  if (static_cast<size_t>(id) == posix_timers.size()) posix_timers.push_back(nullptr);
-  posix_timers[id] = new SignalTimer(BindClock(clock), signal, thread_id);
+  posix_timers.Add(new SignalTimer(BindClock(clock), signal, thread_id));
   return 0;
 }
 
 SYSTEM_CALL(timer_delete, (size_t id)) {
   if (FindTimer(id) == nullptr) return -EINVAL;
-  delete std::exchange(CurrentProcess().posix_timers[id], nullptr);
+  delete CurrentProcess().posix_timers.Take(id);
   return 0;
 }
 

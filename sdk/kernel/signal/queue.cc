@@ -7,15 +7,24 @@ namespace {
 
 constexpr SignalSet kFaults = SetOf(SIGSEGV, SIGBUS, SIGILL, SIGTRAP, SIGFPE, SIGSYS);
 
+// Frees an entry that has left its queue, or tells its owner.
+SignalInfo Finish(QueuedSignal& entry) {
+  if (entry.dequeued != nullptr) entry.dequeued(entry);
+  const SignalInfo info = entry.info;
+  if (entry.dequeued == nullptr) delete &entry;
+  return info;
+}
+
 }  // namespace
 
 constinit size_t SignalQueue::total_ = 0;
 
-void SignalQueue::Add(const SignalInfo& info) {
-  if (info.number < kFirstRealTimeSignal && (pending_ & SetOf(info.number)) != 0) return;
+bool SignalQueue::Add(const SignalInfo& info) {
+  if (info.number < kFirstRealTimeSignal && (pending_ & SetOf(info.number)) != 0) return false;
   auto* const entry = new QueuedSignal;
   entry->info = info;
   Add(*entry);
+  return true;
 }
 
 void SignalQueue::Add(QueuedSignal& entry) {
@@ -35,15 +44,18 @@ bool SignalQueue::Take(SignalSet set, SignalInfo& info) {
   if (set == 0) return false;
   QueuedSignal& entry = *Find(LowestSignal((set & kFaults) != 0 ? set & kFaults : set));
   Remove(entry);
-  if (entry.dequeued != nullptr) entry.dequeued(entry);
-  info = entry.info;
-  if (entry.dequeued == nullptr) delete &entry;
+  info = Finish(entry);
   return true;
 }
 
 void SignalQueue::Discard(SignalSet set) {
-  SignalInfo info;
-  while (Take(set, info)) {
+  if ((set & pending_) == 0) return;
+  pending_ &= ~set;
+  for (QueuedSignal& entry : entries_) {
+    if ((set & SetOf(entry.info.number)) == 0) continue;
+    entry.Unlink();
+    --total_;
+    Finish(entry);
   }
 }
 

@@ -57,8 +57,8 @@ class SignalQueue {
 
   SignalSet pending() const { return pending_; }
 
-  // Does nothing for a standard signal that is pending already.
-  void Add(const SignalInfo& info);
+  // Does nothing, and returns false, for a standard signal that is pending already.
+  bool Add(const SignalInfo& info);
 
   // For an entry that has an owner.
   void Add(QueuedSignal& entry);

@@ -51,12 +51,12 @@ class SignalFd final : public File, private Waiter {
 
   void Change(SignalSet set) {
     set_ = set;
+    set_changes_.Notify();
     waiters().Notify(kReadable);
   }
 
   long Read(IoVector& vector) override {
     if (vector.remaining() < sizeof(signalfd_siginfo)) return -EINVAL;
-    FollowCaller();
     while (vector.remaining() >= sizeof(signalfd_siginfo)) {
       SignalInfo info;
       if (TakeSignal(CurrentThread(), set_, info)) {
@@ -65,7 +65,7 @@ class SignalFd final : public File, private Waiter {
       } else if (vector.done() > 0) {
         break;
       } else {
-        RETURN_IF_ERROR(WaitFor(kReadable, "a signal"));
+        RETURN_IF_ERROR(AwaitSignal());
       }
     }
     return static_cast<long>(vector.done());
@@ -80,6 +80,14 @@ class SignalFd final : public File, private Waiter {
   }
 
  private:
+  // Only a signal for the calling process wakes a reader, however many processes share the file.
+  long AwaitSignal() {
+    if (nonblocking()) return -EAGAIN;
+    TaskWaiter waiter;
+    set_changes_.Add(waiter);
+    return Signals().arrivals.Wait(kAllEvents, kNever, "a signal");
+  }
+
   static bool Arrived(Waiter& waiter, Events events) {
     auto& self = static_cast<SignalFd&>(waiter);
     if (events == kQueueDestroyed) {
@@ -90,7 +98,7 @@ class SignalFd final : public File, private Waiter {
     return false;
   }
 
-  // Only a file that several processes use hears of the signals of all. Otherwise one signal would
+  // Only a file that several processes poll hears of the signals of all. Otherwise one signal would
   // wake every process of a server.
   void FollowCaller() {
     WaitQueue* const own = &Signals().arrivals;
@@ -100,6 +108,7 @@ class SignalFd final : public File, private Waiter {
   }
 
   SignalSet set_;
+  WaitQueue set_changes_;
   WaitQueue* followed_ = nullptr;
 };
 

@@ -39,12 +39,16 @@ SYSTEM_CALL(rt_sigtimedwait_time64, (User<SignalSet> wanted, User<PaddedSignalIn
   PaddedSignalInfo signal;
   long result = 0;
   thread.signals.awaited = set;
-  while (!TakeSignal(thread, set, signal.info) && result == 0) result = Block(deadline, "a signal");
+  bool has_waited = false;
+  while (!TakeSignal(thread, set, signal.info) && result == 0) {
+    result = Block(deadline, "a signal");
+    has_waited = true;
+  }
   thread.signals.awaited = 0;
   if (signal.info.number == 0) return result == kRestart ? -EINTR : -EAGAIN;
 
   // More signals than the one that it took may have been offered to this thread.
-  RetargetSignals(set);
+  if (has_waited) RetargetSignals(set);
   if ((thread.signals.queue.pending() & ~thread.signals.mask & Signals().handled) != 0) {
     thread.task.interrupted = true;
   }

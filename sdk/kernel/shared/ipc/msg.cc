@@ -1,4 +1,5 @@
-// System V message queues.
+// System V message queues. As on Linux, a sender hands its message to the first receiver that waits
+// for it, so that only one wakes.
 
 #include <algorithm>
 #include <utility>
@@ -23,9 +24,6 @@ constexpr size_t kLargestCapacity = 16384;
 
 // In all queues together, which could otherwise fill the kernel's memory.
 constexpr size_t kMostQueuedBytes = size_t{256} << 20;
-
-constexpr Events kHasMessage = 1;
-constexpr Events kHasRoom = 2;
 
 // Linux's struct msqid64_ds.
 struct Status {
@@ -52,6 +50,25 @@ struct Message : RefCounted, ListNode<> {
   const Buffer text;
 };
 
+// The arguments of a call of msgrcv.
+struct Receiver : ListNode<> {
+  bool Wants(const Message& offered) const {
+    if (type < 0) return offered.type <= -int64_t{type};
+    return type == 0 || (offered.type == type) == ((flags & kExcept) == 0);
+  }
+  bool HasRoomFor(const Message& offered) const {
+    return offered.text.size() <= room || (flags & kTruncate) != 0;
+  }
+
+  int32_t type = 0;
+  int flags = 0;
+  size_t room = 0;
+  int process = ProcessId();
+  Task& task = *current_task;
+  // What a sender has offered to it. Unless that is too large, no other receiver has it.
+  Ref<Message> message;
+};
+
 class Queue final : public Object {
  public:
   ~Queue() override {
@@ -64,11 +81,11 @@ class Queue final : public Object {
   }
 
   void Add(Message& message) {
+    if (HandOver(message)) return;
     message.Retain();
     messages_.PushBack(message);
     status.bytes += message.text.size();
     ++status.messages;
-    waiters.Notify(kHasMessage);
   }
 
   Ref<Message> Take(Message& message) {
@@ -77,38 +94,72 @@ class Queue final : public Object {
     message.Release();
     status.bytes -= taken->text.size();
     --status.messages;
-    waiters.Notify(kHasRoom);
+    senders_.Notify();
     return taken;
   }
 
-  // Chooses by the arguments of msgrcv.
-  Message* Choose(int32_t type, int flags) {
+  Message* Choose(const Receiver& receiver) {
     Message* lowest = nullptr;
     int32_t position = 0;
     for (Message& each : messages_) {
-      if ((flags & kCopy) != 0) {
-        if (position++ == type) return &each;
-      } else if (type < 0) {
-        const bool is_lower = lowest == nullptr || each.type < lowest->type;
-        if (each.type <= -int64_t{type} && is_lower) lowest = &each;
-      } else if (type == 0 || (each.type == type) == ((flags & kExcept) == 0)) {
-        return &each;
+      if ((receiver.flags & kCopy) != 0) {
+        if (position++ == receiver.type) return &each;
+      } else if (receiver.Wants(each)) {
+        // No type is lower than 1.
+        if (receiver.type >= 0 || each.type == 1) return &each;
+        if (lowest == nullptr || each.type < lowest->type) lowest = &each;
       }
     }
     return lowest;
   }
 
-  long Wait(Events events, const char* purpose) {
-    const long result = waiters.Wait(events, kNever, purpose);
-    return removed ? -EIDRM : NeverRestart(result);
+  long AwaitRoom() {
+    return ResultOf(senders_.Wait(kAllEvents, kNever, "room in a System V message queue"));
+  }
+
+  // May set receiver.message.
+  long AwaitMessage(Receiver& receiver) {
+    receivers_.PushBack(receiver);
+    const long result = Block(kNever, "a message in a System V queue");
+    receiver.Unlink();
+    return receiver.message ? 0 : ResultOf(result);
+  }
+
+  void WakeAll() {
+    senders_.Notify();
+    while (Receiver* const receiver = receivers_.PopFront()) Wake(receiver->task);
+  }
+
+  void NoteReceipt(const Receiver& receiver) {
+    status.received = Time::Now();
+    status.last_receiver = receiver.process;
   }
 
   // Without the fields that Object has.
   Status status = {{}, {}, {}, {}, 0, 0, kLargestCapacity, 0, 0, {}};
-  WaitQueue waiters;
 
  private:
+  long ResultOf(long waited) const { return removed ? -EIDRM : NeverRestart(waited); }
+
+  bool HandOver(Message& message) {
+    for (Receiver& receiver : receivers_) {
+      if (!receiver.Wants(message)) continue;
+      receiver.Unlink();
+      const Task& task = receiver.task;
+      // One that is awake or stopped looks at the queue when it runs, unless it is about to end.
+      if (!task.blocked || task.stopped) continue;
+      receiver.message = &message;
+      Wake(receiver.task);
+      if (!receiver.HasRoomFor(message)) continue;
+      NoteReceipt(receiver);
+      return true;
+    }
+    return false;
+  }
+
   List<Message> messages_;
+  WaitQueue senders_;
+  List<Receiver> receivers_;
 };
 
 long Report(int command, UserAddress to) {
@@ -159,7 +210,7 @@ SYSTEM_CALL(msgsnd, (int id, User<int32_t> from, size_t size, int flags)) {
     RETURN_IF_ERROR(queue->Check(kWrite));
     if (queue->HasRoomFor(size)) break;
     if ((flags & kNoWait) != 0) return -EAGAIN;
-    RETURN_IF_ERROR(queue->Wait(kHasRoom, "room in a System V message queue"));
+    RETURN_IF_ERROR(queue->AwaitRoom());
   }
   queue->Add(*message);
   queue->status.sent = Time::Now();
@@ -172,21 +223,24 @@ SYSTEM_CALL(msgrcv, (int id, User<int32_t> to, long room, int32_t type, int flag
   if (id < 0 || room < 0 || (copies && (flags & (kExcept | kNoWait)) != kNoWait)) return -EINVAL;
   const Ref<Queue> queue = static_cast<Queue*>(table.Find(id));
   if (!queue) return -EINVAL;
-  Ref<Message> message;
-  for (;;) {
+  Receiver receiver;
+  receiver.type = type;
+  receiver.flags = flags;
+  receiver.room = static_cast<size_t>(room);
+  Ref<Message>& message = receiver.message;
+  while (!message) {
     RETURN_IF_ERROR(queue->Check(kRead));
-    message = queue->Choose(type, flags);
-    if (message) break;
-    if ((flags & kNoWait) != 0) return -ENOMSG;
-    RETURN_IF_ERROR(queue->Wait(kHasMessage, "a message in a System V queue"));
+    message = queue->Choose(receiver);
+    if (!message) {
+      if ((flags & kNoWait) != 0) return -ENOMSG;
+      RETURN_IF_ERROR(queue->AwaitMessage(receiver));
+    } else if (!copies && receiver.HasRoomFor(*message)) {
+      queue->Take(*message);
+      queue->NoteReceipt(receiver);
+    }
   }
-  const size_t size = std::min(message->text.size(), static_cast<size_t>(room));
-  if (size < message->text.size() && (flags & kTruncate) == 0) return -E2BIG;
-  if (!copies) {
-    queue->Take(*message);
-    queue->status.received = Time::Now();
-    queue->status.last_receiver = ProcessId();
-  }
+  if (!receiver.HasRoomFor(*message)) return -E2BIG;
+  const size_t size = std::min(message->text.size(), receiver.room);
   RETURN_IF_ERROR(to.Write(message->type));
   RETURN_IF_ERROR(CopyOut((to + 1).address(), message->text.data(), size));
   return static_cast<long>(size);
@@ -214,11 +268,11 @@ SYSTEM_CALL(msgctl, (int id, int command, User<Status> user_status)) {
       if (status.capacity > kLargestCapacity) return -EPERM;
       RETURN_IF_ERROR(queue->SetPermissions(status.permissions));
       queue->status.capacity = status.capacity;
-      queue->waiters.Notify();
+      queue->WakeAll();
       return 0;
     case kRemove:
       table.Remove(*queue);
-      queue->waiters.Notify();
+      queue->WakeAll();
       return 0;
     default:
       return -EINVAL;

@@ -35,20 +35,15 @@ long Object::SetPermissions(const Permissions& wanted) {
   return 0;
 }
 
-const Object* Table::FindKey(int key) const {
-  if (key == kPrivateKey) return nullptr;
-  for (const Ref<Object>& slot : slots_) {
-    if (slot && slot->permissions.key == key) return slot.get();
-  }
-  return nullptr;
+void Object::DropKey() {
+  permissions.key = kPrivateKey;
+  by_key.Unlink();
 }
 
 long Table::Add(Object& object, int key, int flags) {
   if (count_ == limit_) return -ENOSPC;
-  size_t index = count_ == slots_.size() ? count_ : 0;
-  while (index < slots_.size() && slots_[index]) ++index;
-  if (index == slots_.size()) slots_.emplace_back();
-  slots_[index] = &object;
+  const size_t index = objects_.Add(&object);
+  if (key != kPrivateKey) keys_.Insert(object, object.by_key, key);
   ++count_;
   const uint32_t mode = static_cast<uint32_t>(flags) & kModeBits;
   object.permissions = {key, kUserId, kGroupId, kUserId, kGroupId, mode, sequence_, {}};
@@ -59,7 +54,7 @@ long Table::Add(Object& object, int key, int flags) {
 
 Object* Table::AtIndex(int index) const {
   const auto slot = static_cast<size_t>(index & kIndexMask);
-  return index >= 0 && slot < slots_.size() ? slots_[slot].get() : nullptr;
+  return index >= 0 && slot < objects_.slots().size() ? objects_.slots()[slot].get() : nullptr;
 }
 
 Object* Table::Find(int id) const {
@@ -70,8 +65,8 @@ Object* Table::Find(int id) const {
 void Table::Remove(Object& object) {
   object.removed = true;
   --count_;
-  slots_[static_cast<size_t>(object.id & kIndexMask)] = nullptr;
-  while (!slots_.empty() && !slots_.back()) slots_.pop_back();
+  object.DropKey();
+  objects_.Take(static_cast<size_t>(object.id & kIndexMask));
 }
 
 }  // namespace kernel::ipc

@@ -4,11 +4,13 @@
 #ifndef BACKTAB_KERNEL_SHARED_IPC_OBJECTS_H_
 #define BACKTAB_KERNEL_SHARED_IPC_OBJECTS_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
-#include "base/containers.h"
+#include "base/hash_index.h"
 #include "base/ref.h"
+#include "base/slot_table.h"
 #include "base/user_memory.h"
 
 namespace kernel::ipc {
@@ -52,11 +54,15 @@ class Object : public RefCounted {
   // For IPC_SET.
   long SetPermissions(const Permissions& wanted);
 
+  // From then on, the `get` calls do not find the object.
+  void DropKey();
+
   int id = -1;
   Permissions permissions{};
   Time changed;
   // Whether it has left its table. Those who wait for it then fail with EIDRM.
   bool removed = false;
+  HashLink by_key;
 };
 
 class Table {
@@ -67,7 +73,7 @@ class Table {
   // Ref<Object> and returns 0, or returns a negative errno.
   template <typename Fits, typename Create>
   long Get(int key, int flags, Fits fits, Create create) {
-    if (const Object* const found = FindKey(key)) {
+    if (const Object* const found = keys_.Find(key).front()) {
       if ((flags & kCreate) != 0 && (flags & kExclusive) != 0) return -EEXIST;
       if (!fits(*found)) return -EINVAL;
       const long error = found->Check(static_cast<uint32_t>(flags));
@@ -88,24 +94,26 @@ class Table {
   size_t limit() const { return limit_; }
   size_t count() const { return count_; }
   // What the `INFO` commands return.
-  long highest_index() const { return slots_.empty() ? 0 : static_cast<long>(slots_.size()) - 1; }
+  long highest_index() const {
+    return std::max(static_cast<long>(objects_.slots().size()) - 1, 0L);
+  }
 
   template <typename T, typename Visit>
   void ForEach(Visit visit) const {
-    for (const Ref<Object>& slot : slots_) {
+    for (const Ref<Object>& slot : objects_.slots()) {
       if (slot) visit(static_cast<T&>(*slot));
     }
   }
 
  private:
-  const Object* FindKey(int key) const;
   long Add(Object& object, int key, int flags);
 
   const size_t limit_;
   size_t count_ = 0;
   uint16_t sequence_ = 0;
-  // The last is not empty.
-  Vector<Ref<Object>> slots_;
+  SlotTable<Ref<Object>> objects_;
+  // Without the private objects.
+  HashIndex<Object> keys_;
 };
 
 }  // namespace kernel::ipc

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
+#include "base/hash_index.h"
 #include "base/list.h"
 #include "base/time.h"
 #include "host/clock.h"
@@ -54,39 +56,50 @@ struct Status {
   uint32_t unused[2];
 };
 
-struct Semaphore {
-  int value = 0;
-  int last_process = 0;
-  // What SEM_UNDO adds when a process ends. None is 0.
-  struct Adjustment {
-    int process;
-    int amount;
-  };
-  Vector<Adjustment> adjustments;
-
-  int AdjustmentOf(int process) const {
-    for (const Adjustment& each : adjustments) {
-      if (each.process == process) return each.amount;
-    }
-    return 0;
-  }
-
-  void Adjust(int process, int change) {
-    const int amount = AdjustmentOf(process) + change;
-    std::erase_if(adjustments, [&](const Adjustment& each) { return each.process == process; });
-    if (amount != 0) adjustments.push_back({process, amount});
-  }
-};
-
-// One call of semop. It is finished when it is in no list.
-struct Request : ListNode<> {
+// One call of semop.
+struct Request : ListNode<>, ListNode<Request> {
   static constexpr long kMustWait = 1;
+
+  bool is_complex() const { return operations.size() > 1; }
+  // A thread that is interrupted may be about to end, and would then lose what it took. One that is
+  // stopped would keep it from the others.
+  bool can_finish() const { return !task.interrupted && !task.stopped; }
 
   std::span<const Operation> operations;
   int process = ProcessId();
   Task& task = *current_task;
   const Operation* blocked_at = nullptr;
   long result = kMustWait;
+};
+
+class Set;
+
+// What SEM_UNDO adds to a semaphore when a process ends. It stays until then, or until the
+// semaphore is set or removed.
+struct Adjustment : ListNode<>, Allocated {
+  Set* set = nullptr;
+  size_t index = 0;
+  int amount = 0;
+  HashLink by_semaphore;
+  HashLink by_process;
+};
+
+constinit HashIndex<Adjustment> adjustments_by_semaphore;
+constinit HashIndex<Adjustment> adjustments_by_process;
+
+struct Semaphore {
+  ~Semaphore() { ClearAdjustments(); }
+
+  void ClearAdjustments() {
+    for (const Adjustment& each : adjustments) delete &each;
+  }
+
+  int value = 0;
+  int last_process = 0;
+  List<Adjustment> adjustments;
+  // The requests that have only one operation, and wait for this semaphore.
+  List<Request, Request> awaiting_increase;
+  List<Request, Request> awaiting_zero;
 };
 
 constinit Table table(kMostSets);
@@ -118,39 +131,84 @@ class Set final : public Object {
     return 0;
   }
 
-  // Finishes the requests that can be finished now. Those that only wait for zero come first.
-  void Settle() {
-    while (FinishOne(false) || FinishOne(true)) continue;
+  void Enqueue(Request& request) {
+    waiting.PushBack(request);
+    const Operation& first = request.operations.front();
+    Semaphore& semaphore = semaphores[first.index];
+    (request.is_complex() ? complex_
+     : first.change == 0  ? semaphore.awaiting_zero
+                          : semaphore.awaiting_increase)
+        .PushBack(request);
+  }
+
+  // Finishes the requests that a change of the semaphore has made possible. Those that only wait
+  // for zero come first. As on Linux, all requests are tried while one has several operations.
+  void Settle(size_t index) {
+    if (!complex_.empty()) {
+      while (FinishOne(false) || FinishOne(true)) continue;
+      return;
+    }
+    Semaphore& semaphore = semaphores[index];
+    for (Request& request : semaphore.awaiting_increase) {
+      if (semaphore.value == 0) break;
+      TryToFinish(request);
+    }
+    if (semaphore.value != 0) return;
+    for (Request& request : semaphore.awaiting_zero) TryToFinish(request);
+  }
+
+  void Settle(std::span<const Operation> operations) {
+    if (!complex_.empty()) operations = operations.first(1);
+    for (const Operation& operation : operations) Settle(operation.index);
   }
 
   void SetValue(size_t index, int value) {
     semaphores[index].value = value;
     semaphores[index].last_process = ProcessId();
-    semaphores[index].adjustments.clear();
+    semaphores[index].ClearAdjustments();
     changed = Time::Now();
   }
 
   long CountWaiting(int index, bool for_zero) {
     long count = 0;
-    for (const Request& each : waiting) {
-      count += each.blocked_at->index == index && (each.blocked_at->change == 0) == for_zero;
+    Semaphore& semaphore = semaphores[static_cast<size_t>(index)];
+    for (auto* const list :
+         {&complex_, for_zero ? &semaphore.awaiting_zero : &semaphore.awaiting_increase}) {
+      for (const Request& each : *list) {
+        count += each.blocked_at->index == index && (each.blocked_at->change == 0) == for_zero;
+      }
     }
     return count;
   }
 
   static void Finish(Request& request, long result) {
     request.result = result;
-    request.Unlink();
+    request.ListNode<>::Unlink();
+    request.ListNode<Request>::Unlink();
     Wake(request.task);
   }
 
   Vector<Semaphore> semaphores;
   List<Request> waiting;
   Time operated;
-  bool may_have_adjustments = false;
 
  private:
-  long Examine(const Operation& operation, int process) const {
+  // The process's adjustment of the semaphore, which starts as 0.
+  int& AdjustmentOf(size_t index, int process) {
+    Semaphore& semaphore = semaphores[index];
+    // Ids have 22 bits.
+    const uint64_t key = (uint64_t{reinterpret_cast<uintptr_t>(&semaphore)} << 22) + process;
+    if (Adjustment* const found = adjustments_by_semaphore.Find(key).front()) return found->amount;
+    auto* const added = new Adjustment;
+    added->set = this;
+    added->index = index;
+    semaphore.adjustments.PushBack(*added);
+    adjustments_by_semaphore.Insert(*added, added->by_semaphore, key);
+    adjustments_by_process.Insert(*added, added->by_process, process);
+    return added->amount;
+  }
+
+  long Examine(const Operation& operation, int process) {
     const Semaphore& semaphore = semaphores[operation.index];
     const int value = semaphore.value + operation.change;
     if (value < 0 || (operation.change == 0 && value != 0)) {
@@ -158,7 +216,7 @@ class Set final : public Object {
     }
     if (value > kLargestValue) return -ERANGE;
     if ((operation.flags & kUndo) == 0) return 0;
-    const int adjustment = semaphore.AdjustmentOf(process) - operation.change;
+    const int adjustment = AdjustmentOf(operation.index, process) - operation.change;
     return adjustment < -kLargestValue - 1 || adjustment > kLargestValue ? -ERANGE : 0;
   }
 
@@ -166,40 +224,43 @@ class Set final : public Object {
     Semaphore& semaphore = semaphores[operation.index];
     semaphore.value += sign * operation.change;
     if ((operation.flags & kUndo) == 0) return;
-    semaphore.Adjust(process, -sign * operation.change);
-    may_have_adjustments = true;
+    AdjustmentOf(operation.index, process) -= sign * operation.change;
+  }
+
+  bool TryToFinish(Request& request) {
+    const long result = request.can_finish() ? Try(request) : Request::kMustWait;
+    if (result != Request::kMustWait) Finish(request, result);
+    return result != Request::kMustWait;
   }
 
   bool FinishOne(bool may_alter) {
     const auto alters = [](const Operation& operation) { return operation.change != 0; };
     for (Request& request : waiting) {
-      // A thread that is interrupted may be about to end, and would then lose what it took. One
-      // that is stopped would keep it from the others.
-      if (request.task.interrupted || request.task.stopped) continue;
-      if (std::ranges::any_of(request.operations, alters) != may_alter) continue;
-      const long result = Try(request);
-      if (result == Request::kMustWait) continue;
-      Finish(request, result);
-      return true;
+      if (std::ranges::any_of(request.operations, alters) == may_alter && TryToFinish(request))
+        return true;
     }
     return false;
   }
+
+  // The requests that have several operations.
+  List<Request, Request> complex_;
 };
 
+// No waiting request sees only a part of the adjustments.
 void UndoForProcess() {
   const int process = ProcessId();
-  table.ForEach<Set>([&](Set& set) {
-    if (!set.may_have_adjustments) return;
-    for (Semaphore& semaphore : set.semaphores) {
-      const int amount = semaphore.AdjustmentOf(process);
-      if (amount == 0) continue;
-      semaphore.Adjust(process, -amount);
-      semaphore.value = std::clamp(semaphore.value + amount, 0, kLargestValue);
+  Vector<std::pair<Set*, size_t>> changed;
+  for (const Adjustment& adjustment : adjustments_by_process.Find(process)) {
+    if (adjustment.amount != 0) {
+      Semaphore& semaphore = adjustment.set->semaphores[adjustment.index];
+      semaphore.value = std::clamp(semaphore.value + adjustment.amount, 0, kLargestValue);
       semaphore.last_process = process;
-      set.operated = Time::Now();
+      adjustment.set->operated = Time::Now();
+      changed.emplace_back(adjustment.set, adjustment.index);
     }
-    set.Settle();
-  });
+    delete &adjustment;
+  }
+  for (const auto& [set, index] : changed) set->Settle(index);
 }
 
 constinit ExitHook exit_hook{UndoForProcess};
@@ -228,13 +289,14 @@ long Operate(int id, UserAddress user_operations, size_t count, User<Timespec> t
   Request request;
   request.operations = operations;
   request.result = set->Try(request);
-  if (request.result == 0 && alters) set->Settle();
-  if (request.result == Request::kMustWait) set->waiting.PushBack(request);
-  while (request.linked()) {
+  if (request.result == 0 && alters) set->Settle(operations);
+  if (request.result == Request::kMustWait) set->Enqueue(request);
+  while (request.result == Request::kMustWait) {
     const long result = Block(deadline, "a System V semaphore");
-    if (result < 0 && request.linked()) return result == -ETIMEDOUT ? -EAGAIN : -EINTR;
+    if (request.result != Request::kMustWait) break;
+    if (result < 0) return result == -ETIMEDOUT ? -EAGAIN : -EINTR;
     // It may have been passed over while it was interrupted or stopped.
-    if (request.linked()) set->Settle();
+    set->Settle(operations);
   }
   return request.result;
 }
@@ -264,7 +326,7 @@ long SetAll(Set& set, UserAddress from) {
   RETURN_IF_ERROR(CopyIn(values.data(), from, values.size() * sizeof values[0]));
   if (std::ranges::max(values) > kLargestValue) return -ERANGE;
   for (size_t i = 0; i < values.size(); ++i) set.SetValue(i, values[i]);
-  set.Settle();
+  for (size_t i = 0; i < values.size(); ++i) set.Settle(i);
   return 0;
 }
 
@@ -339,7 +401,7 @@ SYSTEM_CALL(semctl, (int id, int index, int command, UserAddress argument)) {
       if (index < 0 || static_cast<size_t>(index) >= set->semaphores.size()) return -EINVAL;
       RETURN_IF_ERROR(set->Check(kWrite));
       set->SetValue(static_cast<size_t>(index), value);
-      set->Settle();
+      set->Settle(static_cast<size_t>(index));
       return 0;
     case kGetValue:
     case kGetProcess:

@@ -53,13 +53,23 @@ struct SharedMemory : Object {
   Segment* segment = nullptr;
   // After IPC_RMID only the attachments keep the segment alive.
   Ref<Segment> keeper;
+  HashLink by_segment;
 };
+
+// By the address of the Segment.
+constinit HashIndex<SharedMemory> segments;
 
 // Takes its identifier with it.
 class NamedSegment final : public Segment {
  public:
-  explicit NamedSegment(SharedMemory& memory) : memory_(memory) {}
-  ~NamedSegment() override { table.Remove(memory_); }
+  explicit NamedSegment(SharedMemory& memory) : memory_(memory) {
+    segments.Insert(memory, memory.by_segment,
+                    reinterpret_cast<uintptr_t>(static_cast<Segment*>(this)));
+  }
+  ~NamedSegment() override {
+    memory_.by_segment.Unlink();
+    table.Remove(memory_);
+  }
 
  private:
   SharedMemory& memory_;
@@ -67,12 +77,20 @@ class NamedSegment final : public Segment {
 
 SharedMemory* Find(int id) { return static_cast<SharedMemory*>(table.Find(id)); }
 
-SharedMemory* FindSegment(const Segment* segment) {
-  SharedMemory* found = nullptr;
-  table.ForEach<SharedMemory>([&](SharedMemory& each) {
-    if (each.segment == segment) found = &each;
-  });
-  return found;
+// The memory of which the region is a part, if that was attached at `address`.
+SharedMemory* MemoryOf(const Region& region, UserAddress address) {
+  if (!region.shared || region.begin < address) return nullptr;
+  const auto origin = static_cast<SharedMapping&>(*region.backing).OriginOf(region.begin);
+  if (origin.offset != region.begin - address) return nullptr;
+  return segments.Find(reinterpret_cast<uintptr_t>(origin.segment)).front();
+}
+
+// The memory of the first such region before `end`.
+SharedMemory* FindAttached(UserAddress address, UserAddress end) {
+  for (const Region& region : RegionsIn(address, end)) {
+    if (SharedMemory* const memory = MemoryOf(region, address)) return memory;
+  }
+  return nullptr;
 }
 
 uint32_t CountAttachments(Segment& segment) {
@@ -205,18 +223,15 @@ SYSTEM_CALL(shmat, (int id, UserAddress address, int flags)) {
 SYSTEM_CALL(shmdt, (UserAddress address)) {
   if (address % kPageSize != 0) return -EINVAL;
   // The program may have unmapped or split parts of the attachment.
-  SharedMemory* memory = nullptr;
-  Vector<Range> parts;
-  for (const Region& region : RegionsIn(address, host::kMostMemory)) {
-    if (!region.shared || region.begin < address) continue;
-    const auto origin = static_cast<SharedMapping&>(*region.backing).OriginOf(region.begin);
-    if (origin.segment == nullptr || origin.offset != region.begin - address) continue;
-    if (memory == nullptr) memory = FindSegment(origin.segment);
-    if (memory != nullptr && memory->segment == origin.segment) {
-      parts.push_back({region.begin, region.end});
-    }
-  }
+  SharedMemory* memory = FindAttached(address, address + 1);
+  if (memory == nullptr) memory = FindAttached(address, host::kMostMemory);
   if (memory == nullptr) return -EINVAL;
+  const auto end = static_cast<UserAddress>(
+      std::min<uint64_t>(uint64_t{address} + memory->size, host::kMostMemory));
+  Vector<Range> parts;
+  for (const Region& region : RegionsIn(address, end)) {
+    if (MemoryOf(region, address) == memory) parts.push_back({region.begin, region.end});
+  }
   memory->detached = Time::Now();
   memory->last_process = ProcessId();
   for (const Range part : parts) Unmap(part.begin, part.size());
@@ -242,7 +257,7 @@ SYSTEM_CALL(shmctl, (int id, int command, User<Status> status)) {
     case kSet:
       return memory->SetPermissions(wanted.permissions);
     case kRemove:
-      memory->permissions.key = kPrivateKey;
+      memory->DropKey();
       memory->permissions.mode |= kModeDestroyed;
       // Dropping the segment may destroy `memory`, so the reference leaves it first.
       std::exchange(memory->keeper, nullptr);

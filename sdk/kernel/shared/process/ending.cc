@@ -24,10 +24,10 @@ SignalAction ChildAction(const SharedProcess& parent) {
 
 // Nothing could continue the stopped processes of a group that has become an orphan.
 void HangUpIfOrphaned(int group) {
-  const bool has_stopped = std::ranges::any_of(Processes(), [group](const Process* member) {
-    return member->group == group && Shared(*member).state == State::kStopped;
-  });
-  if (!has_stopped || !IsOrphanedGroup(group)) return;
+  const auto is_stopped = [](const Process* member) {
+    return Shared(*member).state == State::kStopped;
+  };
+  if (!IsOrphanedGroup(group) || std::ranges::none_of(ProcessesInGroup(group), is_stopped)) return;
   SignalGroup(group, {.number = SIGHUP, .code = SI_KERNEL});
   SignalGroup(group, {.number = SIGCONT, .code = SI_KERNEL});
 }
@@ -149,17 +149,19 @@ void EndThread() {
     BecomeZombie(process);
   } else {
     PassChildrenOn(process);
-    process.changes.Notify();
+    process.changes.Notify(kThreadEnded);
   }
 }
 
 void DeletePosixTimers(Process& process) {
-  for (SignalTimer* const timer : std::exchange(process.posix_timers, {})) delete timer;
+  for (SignalTimer* const timer : process.posix_timers.slots()) delete timer;
+  process.posix_timers = {};
 }
 
 void NotifyParent(SharedProcess& process) {
   if (process.parent == nullptr) return;
-  process.parent->changes.Notify();
+  process.changes.Notify(kHasEvent);
+  process.parent->changes.Notify(kChildHasEvent);
   const SignalAction action = ChildAction(*process.parent);
   const bool has_ended = process.state == State::kZombie;
   SignalInfo info = DescribeEvent(process);

@@ -52,7 +52,7 @@ bool EndOtherThreads(SharedProcess& process) {
     if (&thread != &own) KillThread(thread);
   }
   while (process.thread_count > 1 && !own.task.killed) {
-    process.changes.Wait(kAllEvents, kNever, "the other threads to end", Interruptible::kNo);
+    process.changes.Wait(kThreadEnded, kNever, "the other threads to end", Interruptible::kNo);
   }
   return !own.task.killed;
 }

@@ -8,11 +8,14 @@ namespace kernel {
 namespace {
 
 constinit Vector<Process*> processes;
+constinit HashIndex<SharedProcess> processes_by_id;
+constinit HashIndex<SharedProcess> processes_by_group;
 
 bool HasGroup(int group, int session) {
-  return std::ranges::any_of(processes, [&](const Process* process) {
-    return process->group == group && process->session == session;
-  });
+  for (const SharedProcess& member : processes_by_group.Find(group)) {
+    if (member.session == session) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -27,12 +30,32 @@ UserStack::UserStack(AddressSpace& memory, UserAddress stack_low, UserAddress st
 
 std::span<Process* const> Processes() { return processes; }
 
+Process* FindProcess(int id) {
+  // Init's thread belongs to a process that is not listed, and has the first one's id.
+  return id == 0 ? &CurrentProcess() : processes_by_id.Find(id).front();
+}
+
+Vector<Process*> ProcessesInGroup(int group) {
+  Vector<Process*> members;
+  for (SharedProcess& member : processes_by_group.Find(group)) members.push_back(&member);
+  return members;
+}
+
+void SetGroup(Process& process, int group) {
+  process.group = group;
+  processes_by_group.Insert(Shared(process), Shared(process).by_group, group);
+}
+
 AddressSpace& CurrentAddressSpace() { return *Self().memory; }
 
-void AddProcess(SharedProcess& process) { processes.push_back(&process); }
+void AddProcess(SharedProcess& process) {
+  processes.push_back(&process);
+  processes_by_id.Insert(process, process.by_id, process.id);
+  SetGroup(process, process.group);
+}
 
 void DeleteProcess(SharedProcess& process) {
-  std::erase(processes, &process);
+  processes.erase(std::find(processes.rbegin(), processes.rend(), &process).base() - 1);
   delete &process;
 }
 
@@ -54,13 +77,15 @@ const Thread& HeirThread(SharedProcess& process) {
 }
 
 bool IsOrphanedGroup(int group) {
-  return std::ranges::none_of(processes, [group](const Process* listed) {
-    const SharedProcess& member = Shared(*listed);
-    if (member.group != group || member.state == SharedProcess::State::kZombie) return false;
-    return member.id == kFirstProcessId ||
-           (member.parent != nullptr && member.parent->group != group &&
-            member.parent->session == member.session);
-  });
+  for (const SharedProcess& member : processes_by_group.Find(group)) {
+    if (member.state == SharedProcess::State::kZombie) continue;
+    if (member.id == kFirstProcessId ||
+        (member.parent != nullptr && member.parent->group != group &&
+         member.parent->session == member.session)) {
+      return false;
+    }
+  }
+  return true;
 }
 
 void ReleaseVforkParent(SharedProcess& process) {

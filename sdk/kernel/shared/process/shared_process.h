@@ -7,6 +7,7 @@
 
 #include <csignal>
 
+#include "base/hash_index.h"
 #include "process/process.h"
 #include "shared/mm/address_space.h"
 #include "wait/wait_queue.h"
@@ -34,6 +35,11 @@ struct VforkWait {
   bool done = false;
 };
 
+// The events of SharedProcess::changes.
+inline constexpr Events kThreadEnded = 1;
+inline constexpr Events kHasEvent = 2;
+inline constexpr Events kChildHasEvent = 4;
+
 struct SharedProcess : Process, ListNode<SharedProcess>, Allocated {
   enum class State : uint8_t { kRunning, kStopped, kEnding, kZombie };
 
@@ -42,8 +48,9 @@ struct SharedProcess : Process, ListNode<SharedProcess>, Allocated {
   // The thread of the parent that has created or adopted it.
   const Thread* parent_thread = nullptr;
   List<SharedProcess, SharedProcess> children;
-  // Notified when a child has an event, and when one of the process's own threads has ended.
   WaitQueue changes;
+  HashLink by_id;
+  HashLink by_group;
 
   // Null for a zombie.
   Ref<AddressSpace> memory;

@@ -10,13 +10,14 @@ namespace {
 
 using State = SharedProcess::State;
 
+constexpr const char* kPurpose = "a child process";
+
 Nanoseconds CpuTimeOf(SharedProcess& process) {
   const ActingAs owner(process);
   return ProcessCpuTime();
 }
 
 bool Selects(int kind, int id, unsigned options, const SharedProcess& child) {
-  if (kind == P_PID && child.id != id) return false;
   if (kind == P_PGID && child.group != id) return false;
   if ((options & kWaitForOwn) != 0 && child.parent_thread != &CurrentThread()) return false;
   return (options & kWaitForAll) != 0 ||
@@ -60,16 +61,27 @@ SYSTEM_CALL(waitid,
   if (!AreValidWaitArguments(kind, id, options)) return -EINVAL;
   if (kind == P_PGID && id == 0) id = Self().group;
   // A child's event takes precedence over the signal that announces it.
-  for (long error = 0;; error = Self().changes.Wait(kAllEvents, kNever, "a child process")) {
+  for (long error = 0;;) {
     bool may_come = false;
-    for (SharedProcess& child : Self().children) {
-      if (!Selects(kind, id, options, child)) continue;
-      if (HasEvent(child, options)) return Report(child, options, to, usage);
+    const auto is_ready = [&](const SharedProcess& child) {
+      if (child.parent != &Self() || !Selects(kind, id, options, child)) return false;
       may_come = may_come || child.state != State::kZombie;
+      return HasEvent(child, options);
+    };
+    auto* const named = static_cast<SharedProcess*>(kind == P_PID ? FindProcess(id) : nullptr);
+    if (named != nullptr && is_ready(*named)) return Report(*named, options, to, usage);
+    if (kind != P_PID) {
+      for (SharedProcess& child : Self().children) {
+        if (is_ready(child)) return Report(child, options, to, usage);
+      }
     }
     if (!may_come) return -ECHILD;
     if ((options & WNOHANG) != 0) return to ? to.Write({}) : 0;
     RETURN_IF_ERROR(error);
+    // The end of a thread may give the calling one its children.
+    const Events events = kChildHasEvent | ((options & kWaitForOwn) != 0 ? kThreadEnded : 0);
+    error = named != nullptr ? named->changes.Wait(kHasEvent, kNever, kPurpose)
+                             : Self().changes.Wait(events, kNever, kPurpose);
   }
 }
 
