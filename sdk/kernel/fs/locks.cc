@@ -51,8 +51,6 @@ struct Request : LockedRange, OwnedLock, IntervalNode {
   bool is_queued = false;
 };
 
-// The requests that were woken in place of others. Each must wake those if it gets no lock.
-constinit List<OwnedLock, OwnedLock> successors;
 constinit HashIndex<FileLocks> locked_files;
 
 // A file's locks of one family, and the requests for them. Like Linux, it searches the held locks
@@ -109,7 +107,6 @@ class FileLocks final : public RefCounted {
   // one.
   void WakeRequests(const LockedRange& range) {
     Vector<Request*> woken;
-    Request* successor = nullptr;
     for (Request& request : requests_.In(range.first - 1, range.last)) {
       const LockedRange* const blocker = FindConflict(request);
       if (blocker == nullptr || LeadsTo(blocker, request.owner)) {
@@ -118,7 +115,7 @@ class FileLocks final : public RefCounted {
       }
       if (blocker != nullptr ? Excludes(*blocker, range)
                              : !request.task.stopped && Excludes(request, range)) {
-        if (blocker == nullptr) successor = &request;
+        if (blocker == nullptr) request.task.has_turn = true;
         break;
       }
     }
@@ -126,7 +123,6 @@ class FileLocks final : public RefCounted {
       Dequeue(*request);
       Wake(request->task);
     }
-    if (successor != nullptr) successors.PushBack(*successor);
   }
 
  private:
@@ -157,18 +153,17 @@ class FileLocks final : public RefCounted {
 
   long Await(const LockedRange& wanted) {
     Request request(*this, wanted);
-    bool is_successor = false;
     for (long result = 0;;) {
       const LockedRange* const blocker = FindConflict(wanted);
       if (result == 0 && LeadsTo(blocker, wanted.owner)) result = -EDEADLK;
-      if (result == 0 && blocker == nullptr) Apply(wanted);
-      if (is_successor) WakeRequests(wanted);
-      if (result < 0 || blocker == nullptr) return result;
+      const bool takes = result == 0 && blocker == nullptr && !request.task.stopped;
+      if (takes) Apply(wanted);
+      // A thread that was woken in place of others must wake those that can proceed without it.
+      if (std::exchange(request.task.has_turn, false)) WakeRequests(wanted);
+      if (result < 0 || takes) return result;
       Enqueue(request);
       result = Block(kNever, "a file lock");
       if (request.is_queued) Dequeue(request);
-      is_successor = request.linked();
-      request.Unlink();
     }
   }
 
@@ -299,18 +294,6 @@ void ReleaseProcessLocks(PathFile& file) {
 void ReleaseAllProcessLocks() { ReleaseLocksOf(CurrentProcess().locks); }
 
 void ReleaseFileLocks(PathFile& file) { ReleaseLocksOf(file.locks()); }
-
-void PassOverStoppedLockRequests() {
-  Vector<Request*> stopped;
-  for (OwnedLock& successor : successors) {
-    auto& request = static_cast<Request&>(successor);
-    if (request.task.stopped) stopped.push_back(&request);
-  }
-  for (Request* const request : stopped) {
-    request->Unlink();
-    request->file.WakeRequests(*request);
-  }
-}
 
 SYSTEM_CALL(flock, (int descriptor, int operation)) {
   const int kind = operation & ~LOCK_NB;

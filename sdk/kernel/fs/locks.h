@@ -24,10 +24,6 @@ void ReleaseAllProcessLocks();
 // When the open file is destroyed.
 void ReleaseFileLocks(PathFile& file);
 
-// When a process has been stopped. A thread of it may have been woken to take a lock, which others
-// must not wait for.
-void PassOverStoppedLockRequests();
-
 }  // namespace kernel
 
 #endif  // BACKTAB_KERNEL_FS_LOCKS_H_

@@ -1,6 +1,5 @@
 // The default actions of signals in a shared kernel: stopping, continuing and ending a process.
 
-#include "fs/locks.h"
 #include "process/placement.h"
 #include "shared/process/ending.h"
 #include "shared/process/shared_process.h"
@@ -33,7 +32,6 @@ void Stop(SharedProcess& process, int number) {
   const bool is_unattended = process.id == kFirstProcessId || IsOrphanedGroup(process.group);
   if (process.state != State::kRunning || (number != SIGSTOP && is_unattended)) return;
   SetStopped(process, true, number);
-  PassOverStoppedLockRequests();
 }
 
 }  // namespace
