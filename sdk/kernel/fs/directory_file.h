@@ -25,13 +25,17 @@ class DirectoryFile final : public PathFile {
   long Sync(bool data_only) override;
 
  private:
-  long NumberAt(size_t position, uint64_t& number);
-  // Returns 1 if there is an entry at the position, and 0 if the directory ends before it.
+  long Start();
+  // Reads on until entries_ has the present position, or the listing ends.
   long ListToPosition();
+  long NumberAt(size_t position, uint64_t& number);
 
-  // The entries so far, for seeking back. Empty until the first read; then `.` and `..` come first.
+  // Empty until the first read; then it starts with `.` and `..`.
   Vector<DirectoryEntry> entries_;
-  Ref<Listing> rest_;
+  // Null if entries_ is complete.
+  Ref<Listing> listing_;
+  // The failure of listing_, which lasts until the directory is rewound.
+  long error_ = 0;
   int64_t position_ = 0;
 };
 

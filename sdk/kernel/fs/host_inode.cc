@@ -50,32 +50,31 @@ class HostName {
   std::string_view text_;
 };
 
-class HostListing final : public Listing {
- public:
-  HostListing(int32_t stream, bool is_shared) : stream_(stream), is_shared_(is_shared) {}
-  ~HostListing() override { host::DropEntries(stream_); }
-
-  long Next(Vector<DirectoryEntry>& entries) override {
-    String name;
-    uint32_t type = 0;
-    const long found = host::ReadEntry(stream_, name, type);
-    if (found <= 0) return found;
-    if (is_shared_) name = UnescapeBytes(name);
-    AddEntry(entries, name, type);
-    return 1;
-  }
-
- private:
-  int32_t stream_;
-  bool is_shared_;
-};
-
 // The access mode that the host's handle needs for these open flags.
 int HostAccess(int flags) {
   const int access = flags & 3;
   if (access == 3 || (access == O_RDONLY && (flags & O_TRUNC) != 0)) return O_RDWR;
   return access;
 }
+
+class HostListing final : public Listing {
+ public:
+  HostListing(const Volume& volume, int32_t handle) : volume_(volume), handle_(handle) {}
+  ~HostListing() override { host::CloseListing(handle_); }
+
+  long Continue(Vector<DirectoryEntry>& entries) override {
+    DirectoryEntry entry{};
+    if (const long read = host::ReadListing(handle_, entry.name, entry.type); read <= 0)
+      return read;
+    if (volume_.is_shared) entry.name = UnescapeBytes(entry.name);
+    entries.push_back(std::move(entry));
+    return 0;
+  }
+
+ private:
+  const Volume& volume_;
+  const int32_t handle_;
+};
 
 // The inode either has handles, or only a name and the status from its lookup. The second kind
 // saves stat an open and a close. It lasts for one call, except for a symbolic link under O_PATH.
@@ -239,18 +238,10 @@ class HostInode final : public Inode {
     return 0;
   }
 
-  long List(Vector<DirectoryEntry>& entries) override {
-    Ref<Listing> listing;
-    RETURN_IF_ERROR(BeginListing(entries, listing));
-    for (;;) {
-      if (const long found = listing->Next(entries); found <= 0) return found;
-    }
-  }
-
-  long BeginListing(Vector<DirectoryEntry>&, Ref<Listing>& rest) override {
-    const long stream = host::OpenEntries(handle());
-    RETURN_IF_ERROR(stream);
-    rest = MakeRef<HostListing>(static_cast<int32_t>(stream), IsShared());
+  long StartListing(Ref<Listing>& listing) override {
+    const long opened = host::OpenListing(handle());
+    RETURN_IF_ERROR(opened);
+    listing = MakeRef<HostListing>(disk(), static_cast<int32_t>(opened));
     return 0;
   }
 

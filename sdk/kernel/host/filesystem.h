@@ -74,11 +74,11 @@ long SyncFile(FileHandle file, bool data_only);
 long AppendFile(FileHandle file, ConstBytes from);
 long ResizeFile(FileHandle file, int64_t size);
 
-// Returns a stream of the directory's entries, which the caller drops.
-long OpenEntries(FileHandle directory);
-// Returns 1, or 0 at the end.
-long ReadEntry(int32_t stream, String& name, uint32_t& type);
-void DropEntries(int32_t stream);
+// Returns a handle for the next two functions.
+long OpenListing(FileHandle directory);
+// Sets the name and the type of the next entry. Returns 1, or 0 at the end.
+long ReadListing(int32_t listing, String& name, uint32_t& type);
+void CloseListing(int32_t listing);
 
 long CreateDirectoryAt(FileHandle directory, std::string_view name);
 long RemoveAt(FileHandle directory, std::string_view name, bool is_directory);

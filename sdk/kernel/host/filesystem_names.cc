@@ -45,15 +45,15 @@ String MarkAnyTarget(std::string_view name) {
 
 }  // namespace
 
-long OpenEntries(FileHandle directory) {
+long OpenListing(FileHandle directory) {
   FileResult<int32_t> stream;
   wasi_read_directory(directory, &stream);
   return stream.failed ? stream.error() : stream.value;
 }
 
-long ReadEntry(int32_t stream, String& name, uint32_t& type) {
+long ReadListing(int32_t listing, String& name, uint32_t& type) {
   FileResult<WasiDirectoryEntry> entry;
-  wasi_read_entry(stream, &entry);
+  wasi_read_entry(listing, &entry);
   if (entry.failed || !entry.value.present) return entry.error();
   name.append(entry.value.name.items, entry.value.name.size);
   type = FromFileType(entry.value.type);
@@ -61,7 +61,7 @@ long ReadEntry(int32_t stream, String& name, uint32_t& type) {
   return 1;
 }
 
-void DropEntries(int32_t stream) { wasi_drop_entries(stream); }
+void CloseListing(int32_t listing) { wasi_drop_entries(listing); }
 
 long CreateDirectoryAt(FileHandle directory, std::string_view name) {
   FileResult<> result;
