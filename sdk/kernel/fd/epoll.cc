@@ -122,6 +122,8 @@ class Epoll final : public File {
     WaitLine::Place place;
     for (;;) {
       const long outcome = place.Wait(waiting_, deadline, "events in epoll_wait");
+      // The events are left to another process.
+      if (current_task->killed) return -EINTR;
       const long count = Harvest(events, most);
       if (count != 0 || outcome == -ETIMEDOUT) return count;
       if (outcome < 0) return -EINTR;
@@ -147,8 +149,8 @@ class Epoll final : public File {
       epoll.Remove(item);
       return false;
     }
-    // A hang-up concerns all exclusive waiters.
-    return epoll.MarkReady(item) && (events & POLLHUP) == 0;
+    // A hang-up or an error concerns all exclusive waiters.
+    return epoll.MarkReady(item) && (events & (POLLHUP | POLLERR)) == 0;
   }
 
   // Returns whether a thread woke.

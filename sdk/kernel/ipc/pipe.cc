@@ -174,6 +174,7 @@ long PipeEnd::Put(IoVector& vector, bool nonblocking) {
     if (page == nullptr) return vector.DoneOr(-ENOMEM);
     page->is_packet = (flags() & O_DIRECT) != 0;
     page->end = vector.CopyIn(page->bytes);
+    place.EndTurn();
     pipe_->Notify(kReadable);
   }
   return static_cast<long>(vector.done());

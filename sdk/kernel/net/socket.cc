@@ -94,7 +94,7 @@ long Socket::Ioctl(uint32_t request, UserAddress argument) {
   return result < 0 ? result : User<int>(argument).Write(static_cast<int>(result));
 }
 
-long Socket::Patience::Wait(Events events, const char* purpose, WaitLine* room) {
+long Socket::Patience::Wait(Events events, const char* purpose, Room room) {
   if (events == kWritable) socket_.lacked_room_ = true;
   if (!blocks()) return -EAGAIN;
   if (timeout_ == kNever) return Sleep(events, purpose, room);
@@ -103,12 +103,16 @@ long Socket::Patience::Wait(Events events, const char* purpose, WaitLine* room) 
   return result == -ETIMEDOUT ? -EAGAIN : NeverRestart(result);
 }
 
-long Socket::Patience::Sleep(Events events, const char* purpose, WaitLine* room) {
-  if (room != nullptr) {
+long Socket::Patience::Sleep(Events events, const char* purpose, Room room) {
+  // A name may stand for another socket than at the last attempt.
+  if (room.owner != room_owner_.get()) {
+    place_.Leave();
+    room_owner_ = room.owner;
+  }
+  if (room.line != nullptr) {
     TaskWaiter own(events | POLLERR | POLLHUP);
     socket_.waiters().Add(own);
-    // The name may stand for another socket at the next attempt, so the place is not kept.
-    return WaitLine::Place().Wait(*room, deadline_, purpose);
+    return place_.Wait(*room.line, deadline_, purpose);
   }
   // A peek may sleep on input that others could take, and SO_RCVLOWAT hides input from Readiness.
   if (events != kReadable || peeks_ || socket_.options_.Get(SOL_SOCKET, SO_RCVLOWAT, 1) > 1) {

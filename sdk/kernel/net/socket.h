@@ -85,6 +85,11 @@ class Socket : public File {
   long Ioctl(uint32_t request, UserAddress argument) final;
 
  protected:
+  struct Room {
+    WaitLine* line;
+    RefCounted* owner;
+  };
+
   // The waits of one call, under SO_RCVTIMEO or SO_SNDTIMEO.
   class Patience {
    public:
@@ -97,15 +102,17 @@ class Socket : public File {
 
     // Returns 0 to try again, -EAGAIN, kRestart, or -EINTR: a call with a timeout never restarts.
     // With `room`, the line for room in another socket, a turn in that also ends the wait.
-    long Wait(Events events, const char* purpose, WaitLine* room = nullptr);
+    long Wait(Events events, const char* purpose, Room room = {});
 
    private:
-    long Sleep(Events events, const char* purpose, WaitLine* room);
+    long Sleep(Events events, const char* purpose, Room room);
 
     Socket& socket_;
     Nanoseconds timeout_;
     Nanoseconds deadline_ = kNever;
     bool peeks_;
+    // It keeps the line of `place_` in existence, if that is another socket's.
+    Ref<RefCounted> room_owner_;
     WaitLine::Place place_;
   };
 

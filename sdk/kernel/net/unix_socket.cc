@@ -102,7 +102,8 @@ long UnixSocket::Connect(const SocketAddress& address) {
     RETURN_IF_ERROR(Find(address, found));
     if (!found->socket->listening_ || found->socket->input_shut_) return -ECONNREFUSED;
     if (!found->socket->IsFullFor(*this)) break;
-    RETURN_IF_ERROR(patience.Wait(kWritable, "room in a listener's backlog", &found->senders));
+    const Room room = {&found->senders, found.get()};
+    RETURN_IF_ERROR(patience.Wait(kWritable, "room in a listener's backlog", room));
   }
   if (peer_) return -EISCONN;
   if (listening_) return -EINVAL;

@@ -174,8 +174,8 @@ long UnixSocket::SendPacket(IoVector& vector, const OutgoingMessage& message,
       if (receiver == peer() && (!patience.blocks() || options_.send_timeout != kNever))
         target->room.Add(relay_);
     }
-    RETURN_IF_ERROR(
-        patience.Wait(kWritable, "room to send a datagram", target ? &target->senders : nullptr));
+    const Room room = {target ? &target->senders : nullptr, target.get()};
+    RETURN_IF_ERROR(patience.Wait(kWritable, "room to send a datagram", room));
   }
 }
 

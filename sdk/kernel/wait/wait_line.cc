@@ -6,7 +6,8 @@ long WaitLine::Place::Wait(WaitLine& line, Nanoseconds deadline, const char* pur
   task_ = current_task;
   for (;;) {
     // A thread that was woken in vain keeps its turn.
-    line_ == nullptr ? line.places_.PushBack(*this) : line.places_.PushFront(*this);
+    keeps_turn_ ? line.places_.PushFront(*this) : line.places_.PushBack(*this);
+    keeps_turn_ = true;
     line_ = &line;
     if (!line.linked()) line.queue_.Add(line);
     const long result = Block(deadline, purpose);

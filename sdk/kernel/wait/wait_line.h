@@ -10,6 +10,8 @@
 #ifndef BACKTAB_KERNEL_WAIT_WAIT_LINE_H_
 #define BACKTAB_KERNEL_WAIT_WAIT_LINE_H_
 
+#include <utility>
+
 #include "base/list.h"
 #include "wait/wait_queue.h"
 
@@ -28,11 +30,18 @@ class WaitLine : private Waiter {
   class Place : public ListNode<> {
    public:
     Place() = default;
-    ~Place() {
-      if (line_ != nullptr) line_->PassOn();
+    ~Place() { Leave(); }
+
+    // Lets the next wait be in another line.
+    void Leave() {
+      if (line_ != nullptr) std::exchange(line_, nullptr)->PassOn();
+      keeps_turn_ = false;
     }
 
-    // Results as for Block. All waits are in the same line, which must outlive the place.
+    // After progress, the call's next wait is behind the other threads.
+    void EndTurn() { keeps_turn_ = false; }
+
+    // Results as for Block. The line must stay the same, and exist, until the place leaves it.
     long Wait(WaitLine& line, Nanoseconds deadline, const char* purpose);
 
    private:
@@ -40,6 +49,7 @@ class WaitLine : private Waiter {
 
     WaitLine* line_ = nullptr;
     Task* task_ = nullptr;
+    bool keeps_turn_ = false;
   };
 
  private:

@@ -121,7 +121,8 @@ Instance* Image::NewInstance() {
   host::InstanceId id = host::Instantiate(id_);
   while (id < 0 && DropAnIdleInstance()) id = host::Instantiate(id_);
   if (id < 0) return nullptr;
-  auto* const instance = new Instance(*this, id);
+  Instance* const instance = Instance::Create(*this, id);
+  if (instance == nullptr) return nullptr;
   if (!initial_ && !TakeSnapshot(*instance)) {
     delete instance;
     return nullptr;

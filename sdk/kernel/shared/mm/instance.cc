@@ -46,12 +46,15 @@ uintptr_t EndOfZeros(host::InstanceId instance, Range pages) {
 
 }  // namespace
 
-Instance::Instance(Image& image, host::InstanceId id)
-    : image_(image),
-      id_(id),
-      claimed_pages_(static_cast<TakenPages*>(
-          AllocatePages(WholePages(sizeof(TakenPages)), Contents::kZeros))) {
-  if (claimed_pages_ == nullptr) Panic(kOutOfMemory);
+Instance* Instance::Create(Image& image, host::InstanceId id) {
+  void* const pages = AllocatePages(WholePages(sizeof(TakenPages)), Contents::kZeros);
+  if (pages != nullptr) return new Instance(image, id, static_cast<TakenPages*>(pages));
+  host::DropInstance(id);
+  return nullptr;
+}
+
+Instance::Instance(Image& image, host::InstanceId id, TakenPages* claimed_pages)
+    : image_(image), id_(id), claimed_pages_(claimed_pages) {
   Measure();
 }
 

@@ -25,7 +25,8 @@ struct Piece;
 
 class Instance : public Allocated, public ListNode<> {
  public:
-  Instance(Image& image, host::InstanceId id);
+  // Takes over the host's instance. Returns null if the kernel has no memory for it.
+  static Instance* Create(Image& image, host::InstanceId id);
   // Swaps out the shared memory that is still in it.
   ~Instance();
 
@@ -99,6 +100,8 @@ class Instance : public Allocated, public ListNode<> {
   RangeMap leftovers;
 
  private:
+  Instance(Image& image, host::InstanceId id, TakenPages* claimed_pages);
+
   // The first piece that ends after the address.
   ChunkedArray<Piece*>::Iterator FirstAfter(uintptr_t address) const;
 

@@ -1,3 +1,6 @@
+/** Removed names that even an empty directory may remember. */
+const SPARE_NAMES = 8;
+
 /** A name in the list. A removed one keeps `previous`, by which a cursor finds its way back. */
 interface Link<Child> {
   readonly name: string;
@@ -21,17 +24,22 @@ export interface EntryCursor<Child> {
  * step over all deleted entries, which makes emptying a directory from the front quadratic.
  */
 export class DirectoryEntries<Child> implements Iterable<readonly [string, Child]> {
-  readonly #links = new Map<string, Link<Child>>();
+  /**
+   * A removed name stays as undefined for a while. V8 chains each deleted key until it rehashes, so a lock file that
+   * comes and goes would otherwise take time in proportion to the directory.
+   */
+  #links = new Map<string, Link<Child> | undefined>();
+  #size = 0;
   #first: Link<Child> | undefined;
   #last: Link<Child> | undefined;
   #nextSerial = 0;
 
   get size(): number {
-    return this.#links.size;
+    return this.#size;
   }
 
   has(name: string): boolean {
-    return this.#links.has(name);
+    return this.#links.get(name) !== undefined;
   }
 
   get(name: string): Child | undefined {
@@ -52,12 +60,14 @@ export class DirectoryEntries<Child> implements Iterable<readonly [string, Child
     else previous.next = link;
     this.#last = link;
     this.#links.set(name, link);
+    this.#size++;
   }
 
   delete(name: string): void {
     const link = this.#links.get(name);
     if (link === undefined) return;
-    this.#links.delete(name);
+    this.#links.set(name, undefined);
+    this.#size--;
     const { previous, next } = link;
     if (previous === undefined) this.#first = next;
     else previous.next = next;
@@ -65,22 +75,27 @@ export class DirectoryEntries<Child> implements Iterable<readonly [string, Child
     else next.previous = previous;
     link.next = undefined;
     link.isRemoved = true;
+    if (this.#links.size > 2 * this.#size + SPARE_NAMES) {
+      this.#links = new Map();
+      for (let at = this.#first; at !== undefined; at = at.next) this.#links.set(at.name, at);
+    }
   }
 
   clear(): void {
-    for (const name of this.#links.keys()) this.delete(name);
+    while (this.#first !== undefined) this.delete(this.#first.name);
   }
 
-  keys(): Iterable<string> {
-    return this.#links.keys();
+  *keys(): Iterable<string> {
+    for (let at = this.#first; at !== undefined; at = at.next) yield at.name;
   }
 
   *values(): Iterable<Child> {
-    for (const { child } of this.#links.values()) yield child;
+    for (let at = this.#first; at !== undefined; at = at.next) yield at.child;
   }
 
+  /** No name may be removed during an iteration; a {@link cursor} allows that. */
   *[Symbol.iterator](): Iterator<readonly [string, Child]> {
-    for (const { name, child } of this.#links.values()) yield [name, child];
+    for (let at = this.#first; at !== undefined; at = at.next) yield [at.name, at.child];
   }
 
   cursor(): EntryCursor<Child> {
