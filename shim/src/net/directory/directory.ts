@@ -35,7 +35,7 @@ export interface DirectoryNode {
   readonly name: string;
   readonly host: number;
   /** Whether it reports how many datagrams it has taken. */
-  readonly answersProbes: boolean;
+  readonly answersProbes?: boolean;
 }
 
 /** What the directory said at one moment. */
@@ -148,14 +148,17 @@ export class Directory {
   readonly network: string;
   readonly node: DirectoryNode;
   readonly #locks: LockHolder;
+  /** The directory before this node joined, if it had to be read. */
+  readonly #first: Snapshot | undefined;
   #latest: Snapshot | undefined;
   /** The locks from which {@link Directory.latest} was made. */
   #latestLocks: readonly string[] = [];
 
-  private constructor(network: string, node: DirectoryNode, locks: LockHolder) {
+  private constructor(network: string, node: DirectoryNode, locks: LockHolder, first?: Snapshot) {
     this.network = network;
     this.node = node;
     this.#locks = locks;
+    this.#first = first;
   }
 
   /**
@@ -182,7 +185,7 @@ export class Directory {
           `a node that has ended cannot join the network "${network}"`,
         );
       }
-      const host = await leaseHost(locks, network, name, wanted);
+      const { host, snapshot } = await leaseHost(locks, network, name, wanted);
       const address = formatAddress(hostAddress('ipv4', host));
       const own = name ?? `node-${host}`;
       if (!(await locks.acquire(resourceName('name', network, own), TAKEOVER_MS))) {
@@ -190,7 +193,7 @@ export class Directory {
       }
       // Only now, or the clients of the name's owner could be sent here while this node waits.
       await locks.acquire(resourceName('host', network, id, address, own, ANSWERS_PROBES), 0);
-      return new Directory(network, { id, name: own, host, answersProbes: true }, locks);
+      return new Directory(network, { id, name: own, host, answersProbes: true }, locks, snapshot);
     } catch (error) {
       locks.releaseAll();
       throw error;
@@ -209,6 +212,11 @@ export class Directory {
   /** What they held when `snapshot` was answered last. */
   get latest(): Snapshot | undefined {
     return this.#latest;
+  }
+
+  /** The node that had a host number when the directory was last read. It may have ended since. */
+  lastSeenAt(host: number): DirectoryNode | undefined {
+    return (this.#latest ?? this.#first)?.nodes.find((node) => node.host === host);
   }
 
   /**
@@ -278,21 +286,23 @@ async function leaseHost(
   network: string,
   name: string | undefined,
   wanted: number | 'first' | 'last',
-): Promise<number> {
+): Promise<{ readonly host: number; readonly snapshot?: Snapshot }> {
   const lease = (host: number, waitMs: number): Promise<boolean> =>
     locks.acquire(resourceName('ip', network, formatAddress(hostAddress('ipv4', host))), waitMs);
   if (typeof wanted === 'number') {
-    if (await lease(wanted, TAKEOVER_MS)) return wanted;
+    if (await lease(wanted, TAKEOVER_MS)) return { host: wanted };
     const address = formatAddress(hostAddress('ipv4', wanted));
     throw new NetError('EADDRINUSE', `another node of the network "${network}" has ${address}`);
   }
-  const { leases, reservations } = await readDirectory(locks, network);
+  const snapshot = await readDirectory(locks, network);
+  const { leases, reservations } = snapshot;
   for (const [host, owner] of reservations ?? []) {
-    if (owner === name && (await lease(host, TAKEOVER_MS))) return host;
+    if (owner === name && (await lease(host, TAKEOVER_MS))) return { host, snapshot };
   }
   for (let count = 1; count <= MAX_HOST; count++) {
     const host = wanted === 'first' ? count : MAX_HOST + 1 - count;
-    if (!leases.has(host) && !reservations?.has(host) && (await lease(host, 0))) return host;
+    if (!leases.has(host) && !reservations?.has(host) && (await lease(host, 0)))
+      return { host, snapshot };
   }
   throw new NetError('EADDRNOTAVAIL', `the network "${network}" has no free address`);
 }

@@ -2,7 +2,9 @@ import type { Gateway } from './gateway.ts';
 import {
   closeReason,
   connectPacket,
+  datagramCost,
   packetOf,
+  packetOfNumber,
   packetType,
   streamType,
   type GatewayStream,
@@ -12,6 +14,12 @@ import {
 
 /** How many datagrams wait for the gateway to be there; more are lost. */
 const MAX_WAITING = 64;
+
+/**
+ * The most bytes in flight from the gateway, which drops the rest. Firefox queues a WebSocket's messages
+ * without limit while the node computes.
+ */
+const WINDOW = 16 * 1024 * 1024;
 
 /** Takes what answers a program's datagrams. */
 export interface DatagramEnd {
@@ -27,6 +35,8 @@ export class DatagramFlow implements StreamUser {
   readonly #target: { readonly host: string; readonly port: number };
   readonly #end: DatagramEnd & { over(): void };
   #waiting: Uint8Array[] | undefined = [];
+  /** The bytes taken since the last grant; undefined if the gateway accepts no grants. */
+  #taken: number | undefined;
 
   /** @param end - `over`: the flow has ended; the next datagram needs a new one */
   constructor(gateway: Gateway, host: string, port: number, end: DatagramEnd & { over(): void }) {
@@ -49,20 +59,31 @@ export class DatagramFlow implements StreamUser {
     this.#end.over();
   }
 
-  ready({ id }: GatewayStream): void {
+  ready({ id }: GatewayStream, hasFlow: boolean): void {
     const { host, port } = this.#target;
     this.#stream.send(connectPacket(id, streamType.udp, host, port));
+    if (hasFlow) this.#grant(WINDOW);
     const waiting = this.#waiting ?? [];
     this.#waiting = undefined;
     for (const payload of waiting) this.send(payload);
   }
 
   receive({ type, payload }: Packet): void {
-    if (type === packetType.data) this.#end.deliver(payload);
+    if (type !== packetType.data) return;
+    if (this.#taken !== undefined) {
+      this.#taken += datagramCost(payload);
+      if (this.#taken >= WINDOW / 16) this.#grant(this.#taken);
+    }
+    this.#end.deliver(payload);
   }
 
   closed(reason: number): void {
     this.#end.over();
     if (reason === closeReason.refused) this.#end.refused();
+  }
+
+  #grant(bytes: number): void {
+    this.#taken = 0;
+    this.#stream.send(packetOfNumber(packetType.continue, this.#stream.id, bytes));
   }
 }

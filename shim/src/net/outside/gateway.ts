@@ -172,7 +172,7 @@ class Session {
       entry.user = plain;
       entry.post = (packet) => plain.send(packet);
     }
-    user.ready(stream);
+    user.ready(stream, this.#extensions.has(FLOW));
   }
 
   #end(id: number, reason: number = closeReason.network): void {

@@ -68,6 +68,11 @@ export const BATCH = 0x42;
 /** The maximum bytes in flight from the client on one stream with {@link FLOW}. */
 export const FLOW_WINDOW = 256 * 1024;
 
+/** The bytes that a datagram takes of a UDP stream's window with {@link FLOW}. */
+export function datagramCost(payload: Uint8Array): number {
+  return payload.length + 256;
+}
+
 /** The WebSocket subprotocol that requests Wisp version 2, which has extensions. */
 export const VERSION_2 = 'wisp-v2';
 
@@ -219,8 +224,8 @@ function numbersOf(bytes: Uint8Array): DataView {
 export interface StreamUser {
   /** Whether it wants a stream of bytes, not datagrams. */
   readonly isStream: boolean;
-  /** The gateway can be asked to connect the stream. */
-  ready(stream: GatewayStream): void;
+  /** The gateway can be asked to connect the stream. `hasFlow` says whether it has {@link FLOW}. */
+  ready(stream: GatewayStream, hasFlow: boolean): void;
   /** A packet of the stream has arrived; none of type `close`. */
   receive(packet: Packet): void;
   /** The stream is over: the gateway has closed it, or is lost. */

@@ -4,8 +4,10 @@ import type { Carrier, Channel } from '../carrier/carrier.ts';
 import { type Directory, flowChannel } from '../directory/directory.ts';
 import { decodeFlowFrame, encodeFlowFrame } from '../frame.ts';
 
-/** The most bytes in flight to a receiver that reports progress. */
+/** The most bytes in flight to a receiver. */
 export const MAX_IN_FLIGHT = 32 * 1024 * 1024;
+/** The same for a receiver that is taking datagrams, so that it loses nothing of a faster burst. */
+const MAX_IN_FLIGHT_TO_ACTIVE = 256 * 1024 * 1024;
 /** The most bytes in flight to a silent receiver. */
 const MAX_IN_FLIGHT_TO_SILENT = 4 * 1024 * 1024;
 
@@ -20,6 +22,9 @@ const PROBE_BYTES = 1024 * 1024;
 const CHECK_MS = 10;
 /** The number of checks without a report after which a receiver is silent. */
 const PATIENCE = 20;
+
+/** A receiver is active for this many milliseconds after a report. */
+const ACTIVE_MS = 500;
 
 /** A sender whose event loop has not run for this many milliseconds may have missed a restart. */
 const STALE_MS = 2000;
@@ -60,15 +65,15 @@ export class OutboundFlow {
   #sent = 0;
   #taken = 0;
   #sentAtProbe = 0;
-  #sentAtCheck = 0;
   #framesSinceProbe = 0;
   /** The probes that were due during the query of the directory; undefined without a query. */
   #skippedProbes: number | undefined;
   #checksLeft = 0;
+  #reportedAt = -Infinity;
   #cancelCheck: Cancel | undefined;
   /** The ticks since the dropping began; undefined while nothing is dropped. */
   #stalledTicks: number | undefined;
-  #lastActive = 0;
+  #lastAwake = 0;
   /** The bytes sent while no node had the address. They queue at other senders that compute. */
   #sentToNobody = 0;
   /** Frames that wait for the directory to show a node at the address. */
@@ -98,7 +103,7 @@ export class OutboundFlow {
   send(frame: ArrayBuffer): boolean {
     if (this.#stalledTicks !== undefined) return false;
     if (this.#sentToNobody > MAX_IN_FLIGHT) return this.#sendIfPresent(frame);
-    this.#noteActivity();
+    this.#noteAwake();
     this.#sent += costOf(frame);
     this.#post(frame);
     if (++this.#framesSinceProbe >= PROBE_FRAMES || this.#sent - this.#sentAtProbe >= PROBE_BYTES) {
@@ -109,7 +114,7 @@ export class OutboundFlow {
 
   /** A second has passed. */
   tick(): void {
-    this.#noteActivity();
+    this.#noteAwake();
     if (this.#stalledTicks === undefined) return;
     // A probe or its report may have been lost. Probes queue too, so their intervals double.
     if (Number.isInteger(Math.log2(++this.#stalledTicks))) this.#probe();
@@ -131,14 +136,19 @@ export class OutboundFlow {
   }
 
   /** A receiver's successor listens only on the node's channel. */
-  #noteActivity(): void {
+  #noteAwake(): void {
     if (this.#receiver?.isSwitched !== true) return;
     const now = this.#context.host.now();
-    if (now - this.#lastActive > STALE_MS) this.#receiver.isSwitched = false;
-    this.#lastActive = now;
+    if (now - this.#lastAwake > STALE_MS) this.#receiver.isSwitched = false;
+    this.#lastAwake = now;
   }
 
   #probe(): void {
+    if (this.#sentAtProbe === 0 && this.#isQueued) {
+      // A query would leave the start of a fast burst without probes.
+      const known = this.#context.directory.lastSeenAt(this.#hostNumber);
+      if (known?.answersProbes === true) this.#meet(known.id, PATIENCE);
+    }
     this.#framesSinceProbe = 0;
     this.#sentAtProbe = this.#sent;
     if (this.#receiver !== undefined) {
@@ -173,19 +183,18 @@ export class OutboundFlow {
     const { directory } = this.#context;
     const older = this.#waiting.length;
     this.#skippedProbes = 0;
-    const snapshot = await directory.snapshot().catch(() => directory.latest);
+    await directory.snapshot().catch(() => undefined);
     const skippedProbes = this.#skippedProbes;
     this.#skippedProbes = undefined;
     if (this.#isClosed) return;
-    const node = snapshot?.nodes.find(({ host }) => host === this.#hostNumber);
+    const node = directory.lastSeenAt(this.#hostNumber);
     // The answer says nothing about frames that are newer than the query.
     const waiting = this.#waiting.splice(0).slice(node === undefined ? older : 0);
     this.#waitingBytes = 0;
     this.#sentToNobody = node === undefined ? this.#sentToNobody + this.#inFlight : 0;
     if (node?.answersProbes === true && this.#isQueued) {
-      this.#meet(node.id);
       // The first report comes only after all frames so far.
-      this.#checksLeft = PATIENCE + 2 * skippedProbes;
+      this.#meet(node.id, PATIENCE + 2 * skippedProbes);
       this.#probe();
     } else {
       this.#taken = this.#sent;
@@ -193,7 +202,8 @@ export class OutboundFlow {
     for (const frame of waiting) this.send(frame);
   }
 
-  #meet(id: string): void {
+  #meet(id: string, patience: number): void {
+    this.#checksLeft = patience;
     const { directory, carrier } = this.#context;
     const name = flowChannel(directory.network, directory.node.id, id);
     const receiver: Receiver = {
@@ -220,30 +230,32 @@ export class OutboundFlow {
     if (count <= this.#taken || count > this.#sent) return;
     this.#taken = count;
     this.#checksLeft = PATIENCE;
+    this.#reportedAt = this.#context.host.now();
     if (!receiver.isSwitched) {
       // Every sender to a node also receives that node's channel, and queues it while it computes.
       this.#postToNode(this.#frame('probe'));
       receiver.channel.post(this.#frame('switch'));
       receiver.isSwitched = true;
-      this.#lastActive = this.#context.host.now();
+      this.#lastAwake = this.#reportedAt;
     }
-    if (this.#inFlight <= MAX_IN_FLIGHT) this.#stalledTicks = undefined;
+    if (this.#inFlight <= MAX_IN_FLIGHT_TO_ACTIVE) this.#stalledTicks = undefined;
     this.#startChecks();
   }
 
-  #startChecks(): void {
+  #startChecks(isFirst = true): void {
     if (this.#cancelCheck !== undefined || this.#stalledTicks !== undefined) return;
     if (this.#inFlight <= MAX_IN_FLIGHT_TO_SILENT) return;
-    this.#sentAtCheck = this.#sent;
-    this.#cancelCheck = this.#context.host.after(CHECK_MS, () => this.#check());
+    this.#cancelCheck = this.#context.host.after(CHECK_MS, () => this.#check(isFirst));
   }
 
-  #check(): void {
+  #check(isFirst: boolean): void {
     this.#cancelCheck = undefined;
     if (this.#inFlight <= MAX_IN_FLIGHT_TO_SILENT) return;
-    // Frames that are newer than the last check have had no time to be reported.
-    const isBehind = this.#sentAtCheck - this.#taken > MAX_IN_FLIGHT;
+    const isActive = this.#context.host.now() - this.#reportedAt < ACTIVE_MS;
+    const limit = isActive ? MAX_IN_FLIGHT_TO_ACTIVE : MAX_IN_FLIGHT;
+    // The first check can follow a burst immediately, before any report has been heard.
+    const isBehind = !isFirst && this.#inFlight > limit;
     if (isBehind || --this.#checksLeft <= 0) this.#stalledTicks = 0;
-    else this.#startChecks();
+    else this.#startChecks(false);
   }
 }

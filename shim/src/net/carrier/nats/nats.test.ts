@@ -70,6 +70,33 @@ suite('a network across machines', { timeout, concurrency: 4 }, () => {
   );
 
   test(
+    'the link limits datagrams to another machine, and probes limit those to this one',
+    inNetwork(async (machines) => {
+      const far = await machines.node('b');
+      const sender = await machines.node('a');
+      await machines.node('a');
+      const [socket, receiver] = [sender.udpSocket('ipv4'), far.udpSocket('ipv4')];
+      for (const each of [socket, receiver]) each.bind({ address: wildcards.ipv4, port: 7000 });
+      receiver.receiveBufferSize = 4 << 20;
+      const burst = (to: string): boolean => {
+        for (let i = 0; i < 100; i++) socket.send(new Uint8Array(60_000), at(to, 7000));
+        return sender.datagramsNeedTurn;
+      };
+      assert.deepEqual([burst('10.0.0.1'), burst('10.0.0.3')], [false, true]);
+      let bytes = 0;
+      for (let isLast = false; !isLast;) {
+        await turns(1);
+        socket.send(new Uint8Array(0), at('10.0.0.1', 7000));
+        for (let next = receiver.receive(); next !== undefined; next = receiver.receive()) {
+          bytes += next.payload.length;
+          isLast ||= next.payload.length === 0;
+        }
+      }
+      assert.equal(bytes, 60_000 * Math.ceil(2 ** 20 / 60_000));
+    }),
+  );
+
+  test(
     'datagrams arrive once, from this machine and another',
     inNetwork(async (machines) => {
       const here = await machines.node('a');
