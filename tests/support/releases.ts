@@ -12,7 +12,9 @@ export const releases = ['0a35409', '694defe'] as const;
  *
  * @throws Error in a checkout without that history
  */
-export function releasedShim(commit: (typeof releases)[number] | '6db0209' | '8d9be2d'): string {
+export function releasedShim(
+  commit: (typeof releases)[number] | '6db0209' | '8d9be2d' | '94ea105e',
+): string {
   const parent = join(root, 'build/releases');
   const directory = join(parent, commit);
   if (!existsSync(directory)) {

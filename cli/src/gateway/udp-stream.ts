@@ -1,11 +1,12 @@
 import type { Socket } from 'node:dgram';
 import {
   closeReason,
+  numberIn,
   packetOf,
   packetType,
   type Packet,
 } from '../../../shim/src/nodejs/gateway.ts';
-import { Refusal } from '../../../shim/src/tool/protocols.ts';
+import { datagramCost, Refusal } from '../../../shim/src/tool/protocols.ts';
 import { errorCode } from '../../../builder/errors.ts';
 import type { Client, Stream } from './link.ts';
 
@@ -22,6 +23,8 @@ export class UdpStream implements Stream {
   readonly #idle: NodeJS.Timeout;
   #socket: Socket | undefined;
   #early: Uint8Array[] = [];
+  /** The bytes that the client still takes; undefined until it sets a limit. */
+  #credit: number | undefined;
   #isOver = false;
 
   constructor(client: Client, id: number, connecting: Promise<Socket>) {
@@ -35,6 +38,9 @@ export class UdpStream implements Stream {
   }
 
   receive({ type, payload }: Packet): void {
+    if (type === packetType.continue && this.#client.hasFlow) {
+      this.#credit = (this.#credit ?? 0) + (numberIn(payload) ?? 0);
+    }
     if (type !== packetType.data) return;
     this.#idle.refresh();
     if (this.#socket !== undefined) this.#socket.send(payload);
@@ -61,6 +67,10 @@ export class UdpStream implements Stream {
     socket.on('message', (datagram) => {
       this.#idle.refresh();
       if (!this.#client.admits(undefined)) return;
+      if (this.#credit !== undefined) {
+        if (this.#credit < datagramCost(datagram)) return;
+        this.#credit -= datagramCost(datagram);
+      }
       this.#client.send(packetOf(packetType.data, this.#id, datagram));
     });
     socket.on('error', (error) => {

@@ -3,7 +3,7 @@ export { CHECKPOINT_CACHE } from '../checkpoint-place.ts';
 export { RealHost } from '../host/real-host.ts';
 export { HTML_INSTEAD, isHtml } from '../hosting.ts';
 export { Batcher, splitBatch } from '../net/outside/batches.ts';
-export { Refusal, TLS_SUFFIX } from '../net/outside/wisp.ts';
+export { datagramCost, Refusal, TLS_SUFFIX } from '../net/outside/wisp.ts';
 export { openRelay, type Relay } from '../relay.ts';
 export { fragmentOf, PAGE_EVENT, pathWithin, setHomePage } from '../service-worker/home-pages.ts';
 export { reloadPages } from '../service-worker/reload.ts';

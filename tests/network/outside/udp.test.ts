@@ -3,11 +3,30 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { suite, test } from 'node:test';
 import { formatSocketAddress, wildcards } from '../../../shim/src/net/address.ts';
+import {
+  connectPacket,
+  FLOW,
+  infoPacket,
+  packetOf,
+  packetOfNumber,
+  packetType,
+  parsePacket,
+  streamType,
+  UDP,
+  VERSION_2,
+} from '../../../shim/src/net/outside/wisp.ts';
 import { untilReady } from '../../../shim/src/net/readiness.ts';
 import type { Stack } from '../../../shim/src/net/stack.ts';
-import { at, bytesOf, netError, textOf, timeout } from '../../../shim/src/net/testing/sockets.ts';
+import {
+  at,
+  bytesOf,
+  netError,
+  textOf,
+  timeout,
+  until,
+} from '../../../shim/src/net/testing/sockets.ts';
 import type { UdpSocket } from '../../../shim/src/net/udp/udp.ts';
-import { outside } from './support.ts';
+import { outside, token } from './support.ts';
 
 /** A UDP socket of loopback. */
 async function bound(): Promise<Socket> {
@@ -51,6 +70,57 @@ suite('UDP to the outside', { timeout }, () => {
         );
       } finally {
         for (const server of servers) server.close();
+      }
+    }),
+  );
+
+  test(
+    'a gateway drops the datagrams that exceed what the client has granted',
+    outside(async (it) => {
+      const server = await bound();
+      const { port } = server.address();
+      const gateway = await it.gateway([`localhost:${port}`]);
+      const client = new WebSocket(`ws://127.0.0.1:${gateway.port}/${token}/`, VERSION_2);
+      const received: string[] = [];
+      client.binaryType = 'arraybuffer';
+      client.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => {
+        const packet = parsePacket(data);
+        if (packet?.type === packetType.data) received.push(textOf(packet.payload));
+      };
+      try {
+        await once(client, 'open');
+        client.send(infoPacket([UDP, FLOW]));
+        client.send(connectPacket(1, streamType.udp, 'localhost', port));
+        client.send(packetOfNumber(packetType.continue, 1, 2 * (256 + 3)));
+        server.on('message', (_, from) => {
+          for (const text of ['one', 'too long', 'two']) server.send(text, from.port, from.address);
+        });
+        client.send(packetOf(packetType.data, 1, 'hello'));
+        await until(() => received.length >= 2);
+        assert.deepEqual(received, ['one', 'two']);
+      } finally {
+        client.close();
+        server.close();
+      }
+    }),
+  );
+
+  test(
+    'a node that keeps up receives more than its window',
+    outside(async (it) => {
+      const server = await bound();
+      try {
+        const { port } = server.address();
+        server.on('message', (_, from) => server.send(Buffer.alloc(8000), from.port, from.address));
+        const connect = [`localhost:${port}`];
+        const socket = client(await it.node(connect, (await it.gateway(connect)).port));
+        for (let count = 0; count < 2200; count++) {
+          socket.send(bytesOf('next'), at('127.0.0.1', port));
+          await untilReady(socket.readable);
+          assert.equal(socket.receive()?.payload.length, 8000);
+        }
+      } finally {
+        server.close();
       }
     }),
   );

@@ -384,7 +384,10 @@ function ofDatagrams(stack: Stack, socket: UdpSocket, bind: () => void): Opened<
     { highWaterMark: 0 },
   );
   const writable = new WritableStream<UDPMessage>({
-    write: (message) => directions.watch(() => send(message)),
+    write: (message) =>
+      directions.watch(() =>
+        stack.datagramsNeedTurn ? send(message).then(() => stack.host.nextTask()) : send(message),
+      ),
     close: () => directions.ended(),
     abort: () => directions.ended(),
   });
