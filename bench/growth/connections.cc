@@ -83,7 +83,9 @@ int main(int argc, char** argv) {
       {
           {"connect", 1000, "Connecting to another node, after earlier connections",
            ConnectAndClose},
-          {"epoll", 500, "Round trip to it with `epoll`, beside idle connections", WithEpoll},
-          {"poll", 500, "The same with `poll`", WithPoll},
+          {"epoll", 500, "Round trip to another node with `epoll`, beside idle connections",
+           WithEpoll},
+          {"poll", 500, "Round trip to another node with `poll`, beside idle connections",
+           WithPoll},
       });
 }

@@ -167,18 +167,19 @@ void Rotate(int size) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  return bench::Main(argc, argv,
-                     {
-                         {"create", 10'000, "Creating files in one directory", Create},
-                         {"list", 10'000, "Listing them after a restart", List},
-                         {"first", 10'000, "Taking the first of them", TakeFirst},
-                         {"delete", 10'000, "Deleting them while listing", DeleteWhileListing},
-                         {"write", 50, "Writing a file, by MB", Write},
-                         {"read", 50, "Reading it in order", Read},
-                         {"random-read", 50, "Reading 4 KiB of it at random", ReadRandomly},
-                         {"random-write", 50, "Overwriting 4 KiB of it at random", WriteRandomly},
-                         {"scattered", 50, "Reading 4 KiB at random after scattered writes",
-                          ReadScatteredRandomly},
-                         {"rotate", 300, "Rotating a log", Rotate},
-                     });
+  return bench::Main(
+      argc, argv,
+      {
+          {"create", 10'000, "Creating files in one directory", Create},
+          {"list", 10'000, "Listing a directory after a restart", List},
+          {"first", 10'000, "Taking a directory's first file", TakeFirst},
+          {"delete", 10'000, "Deleting files while listing", DeleteWhileListing},
+          {"write", 50, "Writing a file, by MB", Write},
+          {"read", 50, "Reading a file in order, by MB", Read},
+          {"random-read", 50, "Reading 4 KiB of a file at random, by MB", ReadRandomly},
+          {"random-write", 50, "Overwriting 4 KiB of a file at random, by MB", WriteRandomly},
+          {"scattered", 50, "Reading 4 KiB at random after scattered writes, by MB",
+           ReadScatteredRandomly},
+          {"rotate", 300, "Rotating a log", Rotate},
+      });
 }

@@ -15,7 +15,7 @@ import { inNode, inPages, type Place } from './places.ts';
 import { build, programNames, type Program } from './programs.ts';
 
 const parts = process.env['BACKTAB_PARTS']?.split(' ') ?? [...programNames, 'nodes', 'raftd'];
-const programs = programNames.filter((name) => parts.includes(name)).map(build);
+const programs = programNames.filter((name) => parts.includes(name)).flatMap(build);
 const traffic = compileBoth('net/traffic');
 const empty = compile('edits/empty.cc', 'growth/empty.wasm', root);
 if (parts.includes('raftd')) buildTargets('wasm', 'raftd');
@@ -25,9 +25,9 @@ const cacheSize = 5 << 20;
 
 /** The works of files.cc after which a start on their disk is measured. */
 const starts: Readonly<Record<string, string>> = {
-  create: 'Starting on a disk with these files',
-  write: 'Starting on a disk with this file',
-  rotate: 'Starting after these rotations',
+  create: 'Starting on a disk with many files',
+  write: 'Starting on a disk with a large file, by MB',
+  rotate: 'Starting after rotations of a log',
 };
 
 type Sizes = readonly [small: number, large: number];

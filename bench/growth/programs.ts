@@ -21,13 +21,24 @@ export const programNames = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith('.cc'))
   .map((file) => file.slice(0, -'.cc'.length));
 
-export function build(name: string): Program {
-  const [source, flags] = [`growth/${name}.cc`, ['-pthread']];
-  const native = compile(source, `growth/${name}`, undefined, flags);
+/** A program that forks has the kernel for processes anyway. That kernel has its own `mmap`. */
+const FOR_BOTH_KERNELS = 'memory';
+
+export function build(name: string): Program[] {
+  const source = `growth/${name}.cc`;
+  const native = compile(source, `growth/${name}`, undefined, ['-pthread']);
   const lines = execFileSync(native, { encoding: 'utf8' }).trim().split('\n');
-  const works = lines.map((line): Work => {
-    const [work = '', small, large, ...words] = line.split(' ');
-    return { name: work, sizes: [Number(small), Number(large)], what: words.join(' ') };
+  const variant = (flags: readonly string[], suffix: string): Program => ({
+    name,
+    native,
+    wasm: compile(source, `growth/${name}${flags.join('')}.wasm`, root, ['-pthread', ...flags]),
+    works: lines.map((line): Work => {
+      const [work = '', small, large, ...words] = line.split(' ');
+      return { name: work, sizes: [Number(small), Number(large)], what: words.join(' ') + suffix };
+    }),
   });
-  return { name, native, wasm: compile(source, `growth/${name}.wasm`, root, flags), works };
+  const plain = variant([], '');
+  return name === FOR_BOTH_KERNELS
+    ? [plain, variant(['-fprocesses'], ', with processes')]
+    : [plain];
 }

@@ -411,7 +411,8 @@ int main(int argc, char** argv) {
       argc, argv,
       {
           {"accept", 100, "`accept` among waiting threads", AcceptInThreads<AF_INET>},
-          {"accept-unix", 100, "The same on a Unix socket", AcceptInThreads<AF_UNIX>},
+          {"accept-unix", 100, "`accept` among waiting threads, on a Unix socket",
+           AcceptInThreads<AF_UNIX>},
           {"accept-processes", 20, "`accept` among waiting processes", AcceptInProcesses},
           {"connect-unix", 100, "Threads that wait for a Unix socket's backlog",
            ConnectToFullBacklog},

@@ -34,21 +34,20 @@ function tableOf(rows: readonly Row[]): string {
   return markdownTable([headings.with(0, `Work in ${place}`), ...results]);
 }
 
-/** A line for each work, with the ratio of its times at the two sizes in each place. */
+/** The ratio of each work's times at the two sizes in each place, for the works that exceed 2 somewhere. */
 function growthTable(rows: readonly Row[]): string {
   const places = [...new Set(rows.map(({ where }) => where))];
-  // The last place has all works, in their order.
-  const lines = rows
-    .filter(({ where }) => where === places.at(-1))
-    .map(({ what, baseline }) => [
-      what,
-      baseline?.name.split(' ')[0] ?? '',
-      ...places.map((place) => {
-        const row = rows.find((each) => each.what === what && each.where === place);
-        return row?.baseline === undefined ? '–' : (row.value / row.baseline.value).toFixed(1);
-      }),
-    ]);
-  return markdownTable([['Work', 'Small size', ...places], ...lines]);
+  const works = Map.groupBy(rows, ({ what }) => what);
+  const lines = Array.from(works).flatMap(([what, results]) => {
+    const ratios = places.map((place) => {
+      const row = results.find(({ where }) => where === place);
+      return row?.baseline === undefined ? '–' : (row.value / row.baseline.value).toFixed(1);
+    });
+    const small = results[0]?.baseline?.name.split(' ')[0] ?? '';
+    return ratios.some((ratio) => Number(ratio) > 2) ? [[what, small, ...ratios]] : [];
+  });
+  const summary = `Of ${works.size} works, ${works.size - lines.length} have a figure of at most 2 in every place. These are the others:`;
+  return `${summary}\n\n${markdownTable([['Work', 'Small size', ...places], ...lines])}`;
 }
 
 const list = (items: readonly string[]): string => new Intl.ListFormat('en-GB').format(items);

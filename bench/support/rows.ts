@@ -27,7 +27,12 @@ export type Table =
   | 'raft-snapshots';
 
 /** A time, a size, or a rate such as `requests/s` and `MB/s`. */
-export type Unit = `${'' | 'CPU '}${'ns' | 'µs' | 'ms' | 's'}` | 'kB' | 'MiB' | 'MB' | `${string}/s`;
+export type Unit =
+  | `${'' | 'CPU '}${'ns' | 'µs' | 'ms' | 's'}`
+  | 'kB'
+  | 'MiB'
+  | 'MB'
+  | `${string}/s`;
 
 /** One result. */
 export interface Row {

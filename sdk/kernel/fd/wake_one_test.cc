@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <list>
+#include <vector>
 
 #include "net/families.h"
 #include "net/unix_socket.h"
@@ -84,6 +85,24 @@ TEST_F(WakeOne, ConnectToAFullBacklog) {
   const long listener = Listen(0);
   Connect();
   Check([] { Connect(); }, [&] { EXPECT_GE(Call(__kernel_accept4, listener), 0); });
+}
+
+TEST_F(WakeOne, ConnectsInTheOrderOfArrival) {
+  const long listener = Listen(0);
+  Connect();
+  std::vector<int> order;
+  std::list<TestThread> threads;
+  for (int i = 0; i < 4; ++i) {
+    threads.emplace_back([&order, i] {
+      Connect();
+      order.push_back(i);
+    });
+  }
+  for (int i = 0; i < 4; ++i) {
+    EXPECT_GE(Call(__kernel_accept4, listener), 0);
+    LetOthersRun();
+  }
+  EXPECT_EQ(order, (std::vector{0, 1, 2, 3}));
 }
 
 TEST_F(WakeOne, ReadAConnection) {
