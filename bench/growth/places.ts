@@ -40,7 +40,8 @@ export async function inNode(measure: (where: Place) => Promise<void>): Promise<
   const disks = mkdtempSync(join(output, 'growth-'));
   setDiskDirectory(disks);
   // cast: `Place` has checked the arguments.
-  const call = (name: keyof Tasks, ...args: unknown[]) => (tasks[name] as Task)(backtab, ...args);
+  const call = (name: keyof Tasks, ...args: unknown[]) =>
+    (Reflect.get(tasks, name) as Task)(backtab, ...args);
   await measure(place('Node.js', (file) => file, call)).finally(() => {
     rmSync(disks, { recursive: true });
   });

@@ -43,7 +43,7 @@ struct HeldLock : LockedRange, OwnedLock, ListNode<>, Allocated {
 };
 
 // A call that waits for a lock. It is queued, at its file and its owner, until it is woken.
-struct Request : LockedRange, OwnedLock, IntervalNode {
+struct Request : LockedRange, OwnedLock, IntervalNode, ListNode<FileLocks> {
   Request(FileLocks& locks, const LockedRange& range) : LockedRange(range), file(locks) {}
 
   FileLocks& file;
@@ -106,12 +106,20 @@ class FileLocks final : public RefCounted {
   // request that keeps all others waiting, so that a release among many waiting threads wakes only
   // one.
   void WakeRequests(const LockedRange& range) {
+    // The tree is ordered by position, so a request for a late byte could otherwise starve.
+    if (Request* const oldest = by_age_.front(); oldest != nullptr && oldest->Overlaps(range) &&
+                                                 !oldest->task.stopped && !FindConflict(*oldest)) {
+      Dequeue(*oldest);
+      oldest->task.has_turn = Excludes(*oldest, range);
+      Wake(oldest->task);
+      if (oldest->task.has_turn) return;
+    }
     Vector<Request*> woken;
     for (Request& request : requests_.In(range.first - 1, range.last)) {
       const LockedRange* const blocker = FindConflict(request);
       if (blocker == nullptr || LeadsTo(blocker, request.owner)) {
         woken.push_back(&request);
-        request.Unlink();
+        request.OwnedLock::Unlink();
       }
       if (blocker != nullptr ? Excludes(*blocker, range)
                              : !request.task.stopped && Excludes(request, range)) {
@@ -170,6 +178,7 @@ class FileLocks final : public RefCounted {
   void Enqueue(Request& request) {
     // The tree's intervals are half-open, and `last` may be the largest number.
     requests_.Insert(request, request.first - 1, request.last);
+    by_age_.PushBack(request);
     request.owner->awaited.PushBack(request);
     request.is_queued = true;
     if (request.type == F_RDLCK) ++waiting_readers_;
@@ -177,7 +186,8 @@ class FileLocks final : public RefCounted {
 
   void Dequeue(Request& request) {
     requests_.Remove(request);
-    request.Unlink();
+    request.ListNode<FileLocks>::Unlink();
+    request.OwnedLock::Unlink();
     request.is_queued = false;
     if (request.type == F_RDLCK) --waiting_readers_;
   }
@@ -206,6 +216,7 @@ class FileLocks final : public RefCounted {
   // An owner's locks never overlap, and those that touch have different types.
   List<HeldLock> held_;
   IntervalTree<Request> requests_;
+  List<Request, FileLocks> by_age_;
   size_t waiting_readers_ = 0;
 };
 

@@ -57,6 +57,19 @@ TEST_F(FileLock, AReleaseWakesOnlyTheOldestWriter) {
   EXPECT_EQ(order, (Numbers{0, 1, 2, 3, 4}));
 }
 
+TEST_F(FileLock, AnOlderRequestForALateByteComesBeforeOneForTheWholeFile) {
+  Numbers order;
+  holder_.Set(F_WRLCK);
+  {
+    const Crowd crowd(2, [&](int number) {
+      Locker(inode_).Set(F_WRLCK, number == 0 ? 5 : 0, number == 0 ? 1 : 0);
+      order.push_back(number);
+    });
+    holder_.Set(F_UNLCK);
+  }
+  EXPECT_EQ(order, (Numbers{0, 1}));
+}
+
 TEST_F(FileLock, AReleaseWakesNoThreadThatWaitsForAnotherFileOrRange) {
   holder_.Set(F_WRLCK, 0, 2);
   const Crowd crowd(3, [&](int) { Locker(inode_).Set(F_WRLCK, 0, 1); });

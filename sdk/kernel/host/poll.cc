@@ -178,8 +178,10 @@ void SetBackgroundWatch(const Watch& watch, bool (*matters)()) {
   background_matters = matters;
 }
 
+bool HasForegroundWatch() { return watches.HasArmedBesides(background); }
+
 bool CanBeWoken() {
-  return watches.HasArmedBesides(background) || (background != nullptr && background_matters());
+  return HasForegroundWatch() || (background != nullptr && background_matters());
 }
 
 bool HasNewWatches() { return watches.has_new(); }

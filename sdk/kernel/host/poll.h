@@ -59,6 +59,9 @@ void SetBackgroundWatch(const Watch& watch, bool (*matters)());
 // Whether anything could end Await: an armed watch or an alarm.
 bool CanBeWoken();
 
+// The same without the background watch, whose function may have to look at every thread.
+bool HasForegroundWatch();
+
 // Whether there are watches or an alarm that an Await in progress does not know. Collect tells it.
 bool HasNewWatches();
 

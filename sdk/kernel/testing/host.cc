@@ -76,7 +76,8 @@ bool HasPollSet() { return true; }
 
 bool HasNewWatches() { return false; }
 
-bool CanBeWoken() { return alarm != kNever; }
+bool HasForegroundWatch() { return alarm != kNever; }
+bool CanBeWoken() { return HasForegroundWatch(); }
 
 void SetAlarm(Nanoseconds deadline) { alarm = deadline; }
 

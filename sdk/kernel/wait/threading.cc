@@ -73,7 +73,8 @@ void InformPoller() {
     RunDueTimers();
     host::SetAlarm(EarliestDeadline());
   }
-  if (poller_suspended && host::CanBeWoken()) {
+  // The background watch matters only to the last thread that goes to sleep.
+  if (poller_suspended && (awake_tasks > 1 ? host::HasForegroundWatch() : host::CanBeWoken())) {
     poller_suspended = false;
     host::ResumeThread(poller);
   }

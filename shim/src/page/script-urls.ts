@@ -27,10 +27,12 @@ function createPolicy(): Policy {
 function isTakenByDefault(url: string): boolean {
   try {
     const { defaultPolicy } = trustedTypes;
-    return (
-      `${defaultPolicy?.createScriptURL(url, 'TrustedScriptURL', 'Worker constructor') ?? ''}` !==
-      ''
+    const taken: { toString(): string } | undefined = defaultPolicy?.createScriptURL(
+      url,
+      'TrustedScriptURL',
+      'Worker constructor',
     );
+    return Boolean(taken?.toString());
   } catch {
     return false;
   }

@@ -162,6 +162,11 @@ class Set final : public Object {
     for (const Operation& operation : operations) Settle(operation.index);
   }
 
+  void SettleAll() {
+    const size_t count = complex_.empty() ? semaphores.size() : 1;
+    for (size_t index = 0; index < count; ++index) Settle(index);
+  }
+
   void SetValue(size_t index, int value) {
     semaphores[index].value = value;
     semaphores[index].last_process = ProcessId();
@@ -326,7 +331,7 @@ long SetAll(Set& set, UserAddress from) {
   RETURN_IF_ERROR(CopyIn(values.data(), from, values.size() * sizeof values[0]));
   if (std::ranges::max(values) > kLargestValue) return -ERANGE;
   for (size_t i = 0; i < values.size(); ++i) set.SetValue(i, values[i]);
-  for (size_t i = 0; i < values.size(); ++i) set.Settle(i);
+  set.SettleAll();
   return 0;
 }
 

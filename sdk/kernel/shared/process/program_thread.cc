@@ -86,7 +86,8 @@ ProgramThread::ProgramThread(SharedProcess& process, int id, Buffer kernel_stack
       thread_(process, task_, id),
       kernel_stack_(std::move(kernel_stack)) {
   uint8_t* const end = kernel_stack_.data() + kernel_stack_.size();
-  stack_top = end - reinterpret_cast<uintptr_t>(end) % 16;
+  // Stacks that all begin at the same offset in a page compete for a few sets of the CPU's cache.
+  stack_top = end - reinterpret_cast<uintptr_t>(end) % 16 - id % 32 * 128;
   ++thread_total;
 }
 

@@ -78,7 +78,7 @@ test('small files share records, and mounting reads few of them', async () => {
 test('a listing reads the inodes of its first names only, and the others in a few steps', async () => {
   const [disk, store] = await reopen(await diskOfFiles(6400, 300, 6400));
   const directory = await findInode(disk, '0');
-  assert.equal(directory?.type, 'directory');
+  assert.equal(directory.type, 'directory');
   const next = await whenLoaded(() => disk.listing(directory));
   store.bytes = 0;
   assert.equal((await whenLoaded(next))?.[0], '0');
