@@ -19,6 +19,8 @@ export interface Carrier {
    * sender of datagrams then sets the limit.
    */
   queuesWithoutLimit?(host: number): boolean;
+  /** Whether injected faults may hold frames back. Datagrams then stay on the node's channel. */
+  hasFaults?(): boolean;
   /** Takes each connection to another node as it is established, and may take over its timers. */
   established?(token: string, connection: Connection): void;
   /**

@@ -33,6 +33,8 @@ export class FaultyCarrier implements Carrier {
   /** The ends of connections, by the names of their channels. */
   readonly #ends = new Map<string, Ends>();
   #plan = noFaults;
+  /** Whether the plan is empty, and no frame of an earlier plan waits. */
+  #isHealed = true;
   /** The node's address, once a frame has shown it. A multicast datagram does not. */
   #self = '';
 
@@ -44,6 +46,13 @@ export class FaultyCarrier implements Carrier {
 
   queuesWithoutLimit(host: number): boolean {
     return this.#base.queuesWithoutLimit?.(host) === true;
+  }
+
+  hasFaults(): boolean {
+    const { links, frozen } = this.#plan;
+    this.#isHealed ||=
+      links.length + frozen.length === 0 && ![...this.#channels].some((each) => each.holdsFrames);
+    return !this.#isHealed;
   }
 
   open(name: string, receive: (message: unknown) => void): Channel {
@@ -60,6 +69,7 @@ export class FaultyCarrier implements Carrier {
    */
   apply(plan: FaultPlan): void {
     this.#plan = plan;
+    this.#isHealed = false;
     for (const channel of [...this.#channels]) channel.planChanged();
   }
 
@@ -149,6 +159,10 @@ class FaultyChannel implements Channel {
     this.name = name;
     this.#receive = receive;
     this.#clock = clock;
+  }
+
+  get holdsFrames(): boolean {
+    return this.#outgoing.length > 0;
   }
 
   attach(base: Channel): void {

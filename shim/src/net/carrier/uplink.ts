@@ -4,7 +4,12 @@ import type { Carrier, Channel } from './carrier.ts';
 import type { Counters } from '../counters.ts';
 import { type Directory, nodeChannel } from '../directory/directory.ts';
 import { NetError } from '../errors.ts';
-import { decodeControlFrame, decodeFlowFrame, type NodeFrame } from '../frame.ts';
+import {
+  type ControlFrame,
+  decodeControlFrame,
+  decodeFlowFrame,
+  type NodeFrame,
+} from '../frame.ts';
 import { Peers } from '../directory/peers.ts';
 import { ConnectionChannels } from '../tcp/trunks.ts';
 import { InboundFlow } from '../udp/inbound-flow.ts';
@@ -65,19 +70,30 @@ export class Uplink {
     this.#events = events;
     this.#flowContext = { host, directory, carrier };
     const name = nodeChannel(directory.network, directory.node.host);
-    this.#inbound = carrier.open(name, (message) => {
-      const frame = decodeFlowFrame(message);
-      if (frame?.type === 'probe') this.#flowFrom(frame.node).onProbe(frame.count);
-      else this.#receive(message);
-    });
+    this.#inbound = carrier.open(name, (message) => this.#onNodeChannel(message));
     // A node that is dead to the others must not go on answering in the place of its successor.
     this.#unwatch = directory.watch(directory.node.id, (isSilent = false) =>
       events.expired(isSilent),
     );
   }
 
-  #receive(message: unknown): void {
-    const frame = decodeControlFrame(message);
+  #onNodeChannel(message: unknown): void {
+    const flowFrame = decodeFlowFrame(message);
+    if (flowFrame?.type === 'probe') {
+      this.#flowFrom(flowFrame.node).onNodeChannel(message);
+    } else if (flowFrame?.type === 'switch') {
+      // A successor has no such flow, and must not wait for frames that went to the dead node.
+      this.#inboundFlows.get(flowFrame.node)?.onNodeChannel(message);
+    } else {
+      const frame = decodeControlFrame(message);
+      const isOfFlow = frame?.type === 'datagram' || frame?.type === 'unreachable';
+      const flow = isOfFlow ? this.#inboundFlows.get(frame.node) : undefined;
+      if (flow === undefined) this.#receive(frame);
+      else flow.onNodeChannel(message);
+    }
+  }
+
+  #receive(frame: ControlFrame | undefined): void {
     if (frame === undefined || frame.type === 'trunk') {
       this.#counters.badFrames++;
     } else if (this.peers.isDead(frame.node)) {
@@ -90,7 +106,9 @@ export class Uplink {
   #flowFrom(sender: string): InboundFlow {
     let flow = this.#inboundFlows.get(sender);
     if (flow === undefined) {
-      flow = new InboundFlow(this.#flowContext, sender, (message) => this.#receive(message));
+      flow = new InboundFlow(this.#flowContext, sender, (message) =>
+        this.#receive(decodeControlFrame(message)),
+      );
       this.#inboundFlows.set(sender, flow);
     }
     return flow;

@@ -20,6 +20,8 @@ class QueuingCarrier implements Carrier {
   holds: (channel: string) => boolean = () => false;
   /** Whether a message is lost. */
   loses: (message: unknown) => boolean = () => false;
+  /** Collects the node's posts instead of the carrier, while it is set. */
+  unsent: (() => void)[] | undefined;
   queuedBytes = 0;
   readonly queue: (() => void)[] = [];
   readonly #base: Carrier;
@@ -33,7 +35,7 @@ class QueuingCarrier implements Carrier {
   }
 
   open(name: string, receive: (message: unknown) => void): Channel {
-    return this.#base.open(name, (message) => {
+    const channel = this.#base.open(name, (message) => {
       if (this.loses(message)) return;
       if (!this.holds(name)) {
         receive(message);
@@ -42,6 +44,13 @@ class QueuingCarrier implements Carrier {
       if (message instanceof ArrayBuffer) this.queuedBytes += message.byteLength;
       this.queue.push(() => receive(message));
     });
+    return {
+      post: (frame) => {
+        if (this.unsent === undefined) channel.post(frame);
+        else this.unsent.push(() => channel.post(frame));
+      },
+      close: () => channel.close(),
+    };
   }
 
   compute(): void {
@@ -262,15 +271,79 @@ test('the successor of a computing node gets the next datagram', async (t) => {
   assert(successor.carrier.queuedBytes < 12 * MIB);
 });
 
-test("a sender that has computed for long uses the node's channel, where a successor listens", async (t) => {
+test('a sender that computes between heartbeats reaches a successor', async (t) => {
   const it = setUp(t);
   const host = new ManualHost();
   const [receiver, sender] = [await it.node(), await it.node(undefined, host)];
   await it.repeat(1, () => sender.send(300, 4));
-  receiver.carrier.holds = (channel) => channel.includes('/flow/');
-  host.now = () => 3000;
-  await it.repeat(1, () => sender.send(1, 4));
+  // The sender's frames are in flight during the restart, so it posts them without that news.
+  sender.carrier.unsent = [];
+  for (let second = 1; second <= 4; second++) {
+    host.now = () => second * 1000;
+    sender.send(1, 4);
+  }
+  await receiver.stack.close('kill');
+  const successor = await it.node('10.0.0.1');
+  for (const post of sender.carrier.unsent) post();
+  await it.pass(0);
+  assert.deepEqual(successor.received, [302, 303]);
+});
+
+test("datagrams stay in order when their flow returns to the node's channel", async (t) => {
+  const it = setUp(t);
+  const host = new ManualHost();
+  const [receiver, sender] = [await it.node(), await it.node(undefined, host)];
+  await it.repeat(1, () => sender.send(300, 4));
+  for (const now of [3000, 6000]) {
+    receiver.carrier.holds = (channel) => channel.includes('/flow/');
+    await it.repeat(1, () => sender.send(3, 4));
+    assert(receiver.carrier.queue.length > 0);
+    host.now = () => now;
+    await it.repeat(1, () => sender.send(3, 4));
+    receiver.carrier.resume();
+    await it.repeat(1, () => sender.send(300, 4));
+    while (receiver.received.length < sender.sent) await it.pass(0);
+  }
   assertAll(receiver, sender);
+});
+
+test('a node at an address that was empty loses nothing of its first burst', async (t) => {
+  const it = setUp(t);
+  const sender = await it.node();
+  await it.repeat(40, () => sender.send(20, LARGE, '10.0.0.99'));
+  const late = await it.node('10.0.0.99');
+  sender.sent = 0;
+  await it.repeat(1, () => sender.send(700, LARGE, '10.0.0.99'));
+  assertAll(late, sender);
+});
+
+test('datagrams stay in order when a delay ends', async (t) => {
+  const network = new FaultyNetwork();
+  t.after(() => network.close());
+  const [receiver, sender] = [new Node(await network.node()), new Node(await network.node())];
+  network.faults.delay('10.0.0.2', '10.0.0.1', 500);
+  for (const count of [256, 256, 2]) {
+    sender.send(count, 4);
+    await network.settle();
+    network.faults.heal();
+  }
+  await network.advance(3000);
+  assertAll(receiver, sender);
+});
+
+test('delayed datagrams of a busy flow reach a successor', async (t) => {
+  const network = new FaultyNetwork();
+  t.after(() => network.close());
+  const [receiver, sender] = [new Node(await network.node()), new Node(await network.node())];
+  sender.send(300, 4);
+  await network.settle();
+  network.faults.delay('10.0.0.2', '10.0.0.1', 500);
+  sender.send(2, 4);
+  await network.settle();
+  await receiver.stack.close('kill');
+  const successor = new Node(await network.node({ ip: '10.0.0.1' }));
+  await network.advance(500);
+  assert.deepEqual(successor.received, [300, 301]);
 });
 
 test('the last datagrams of a dead sender arrive, and its flow is then closed', async (t) => {

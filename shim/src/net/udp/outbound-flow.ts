@@ -47,6 +47,8 @@ interface Receiver {
   readonly unwatch: () => void;
   /** Whether frames go to the flow's channel, and not to the node's. */
   isSwitched: boolean;
+  /** The count at the last change of channel. */
+  switchedAt: number;
 }
 
 /**
@@ -102,8 +104,11 @@ export class OutboundFlow {
   /** Sends a frame. Returns false if it was dropped. */
   send(frame: ArrayBuffer): boolean {
     if (this.#stalledTicks !== undefined) return false;
-    if (this.#sentToNobody > MAX_IN_FLIGHT) return this.#sendIfPresent(frame);
-    this.#noteAwake();
+    if (this.#sentToNobody > MAX_IN_FLIGHT) {
+      this.#sendIfPresent(frame);
+      return true;
+    }
+    this.#returnIfUnsafe();
     this.#sent += costOf(frame);
     this.#post(frame);
     if (++this.#framesSinceProbe >= PROBE_FRAMES || this.#sent - this.#sentAtProbe >= PROBE_BYTES) {
@@ -135,12 +140,30 @@ export class OutboundFlow {
     else this.#postToNode(frame);
   }
 
-  /** A receiver's successor listens only on the node's channel. */
+  /** The event loop has run. A call of `send` is no proof of that. */
   #noteAwake(): void {
+    this.#returnIfUnsafe();
+    this.#lastAwake = this.#context.host.now();
+  }
+
+  /** A receiver's successor listens only on the node's channel. */
+  #returnIfUnsafe(): void {
     if (this.#receiver?.isSwitched !== true) return;
-    const now = this.#context.host.now();
-    if (now - this.#lastAwake > STALE_MS) this.#receiver.isSwitched = false;
-    this.#lastAwake = now;
+    const isStale = this.#context.host.now() - this.#lastAwake > STALE_MS;
+    if (isStale || this.#hasFaults) this.#switch(this.#receiver);
+  }
+
+  /** Changes to the other channel. The receiver continues there after the probe on this one. */
+  #switch(receiver: Receiver): void {
+    // The count must be new, because an earlier probe may have overtaken delayed frames.
+    receiver.switchedAt = ++this.#sent;
+    this.#post(this.#frame('probe'));
+    receiver.isSwitched = !receiver.isSwitched;
+    this.#post(this.#frame('switch'));
+  }
+
+  get #hasFaults(): boolean {
+    return this.#context.carrier.hasFaults?.() === true;
   }
 
   #probe(): void {
@@ -171,12 +194,14 @@ export class OutboundFlow {
     return encodeFlowFrame({ type, node: this.#context.directory.node.id, count: this.#sent });
   }
 
-  #sendIfPresent(frame: ArrayBuffer): boolean {
-    if (this.#waitingBytes > MAX_IN_FLIGHT) return false;
+  #sendIfPresent(frame: ArrayBuffer): void {
     this.#waiting.push(frame);
     this.#waitingBytes += costOf(frame);
     if (this.#skippedProbes === undefined) void this.#findReceiver();
-    return true;
+    if (this.#waitingBytes <= MAX_IN_FLIGHT) return;
+    // A sender that does not yield hears no answer, and a node may have taken the address.
+    this.#sentToNobody = this.#waitingBytes = 0;
+    for (const each of this.#waiting.splice(0)) this.send(each);
   }
 
   async #findReceiver(): Promise<void> {
@@ -214,6 +239,7 @@ export class OutboundFlow {
       // Not by `Peers`, which would drop the last datagrams of the dead node.
       unwatch: directory.watch(id, () => this.#forgetReceiver()),
       isSwitched: false,
+      switchedAt: 0,
     };
     this.#receiver = receiver;
   }
@@ -231,12 +257,11 @@ export class OutboundFlow {
     this.#taken = count;
     this.#checksLeft = PATIENCE;
     this.#reportedAt = this.#context.host.now();
-    if (!receiver.isSwitched) {
+    this.#noteAwake();
+    // An older report may come from a receiver that has died since.
+    if (!receiver.isSwitched && count > receiver.switchedAt && !this.#hasFaults) {
       // Every sender to a node also receives that node's channel, and queues it while it computes.
-      this.#postToNode(this.#frame('probe'));
-      receiver.channel.post(this.#frame('switch'));
-      receiver.isSwitched = true;
-      this.#lastAwake = this.#reportedAt;
+      this.#switch(receiver);
     }
     if (this.#inFlight <= MAX_IN_FLIGHT_TO_ACTIVE) this.#stalledTicks = undefined;
     this.#startChecks();
