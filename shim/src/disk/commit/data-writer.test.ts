@@ -12,6 +12,7 @@ import {
   type FileInode,
 } from '../index.ts';
 import { pattern } from '../testing/kept-disk.ts';
+import { extendNavigator, firefox } from '../testing/navigator.ts';
 
 interface Opened {
   readonly disk: Disk;
@@ -76,6 +77,19 @@ test('overwriting an extent deletes the blocks that replaced parts of it', async
   await disk.close();
   assert.equal(medium.read('blocks', undefined).length, 2);
   await assertHolds(medium, pattern(1 << 20, 3));
+});
+
+test('Firefox writes blocks, which replace the extents of an earlier release', async (t) => {
+  const bytes = pattern(2 << 20, 1);
+  const medium = await diskWith(bytes.subarray(0, 1 << 20));
+  extendNavigator(t, firefox);
+  const { disk, file } = await open(medium);
+  await disk.prefetch(file, 0, file.size);
+  await disk.write(file, 600_000, bytes.fill(7, 600_000).subarray(600_000));
+  await disk.close();
+  // The first extent is left.
+  assert.equal(medium.read('blocks', undefined).length, 1 + 96);
+  await assertHolds(medium, bytes);
 });
 
 test('what is cut off an extent is freed, and does not come back', async () => {

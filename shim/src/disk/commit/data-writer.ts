@@ -1,4 +1,5 @@
 import { free } from '../free.ts';
+import { isFirefox } from '../store/firefox.ts';
 import type { FileInode } from '../tree/inode.ts';
 import { Page } from '../tree/page.ts';
 import type { Changes, Cut } from './cut.ts';
@@ -32,6 +33,8 @@ export class DataWriter {
   readonly #used: Uint8Array[] = [];
   /** Bytes of zeros that may still be left out. */
   #zeroCredit = 0;
+  /** Firefox cannot read a part of an extent, and its database copes with any number of blocks. */
+  readonly #writesExtents = !isFirefox();
 
   constructor(codec: Codec, journal: JournalWriter, images: PageImages) {
     this.#codec = codec;
@@ -131,6 +134,13 @@ export class DataWriter {
         continue;
       }
       const [{ inode: file, index: first }] = all;
+      if (!this.#writesExtents) {
+        // An extent of an earlier release goes when most of it is replaced.
+        const replaces = first < file.extentEnd;
+        if (replaces) deleteBlocks(cut, file.ino, EXTENT_KEYS + extent, EXTENT_KEYS + extent);
+        for (const page of replaces ? all : its) this.#put(cut, [page], page.index);
+        continue;
+      }
       // Blocks of their own would hide those of the extent.
       if (first < file.storedBlocks || all.some((page) => cut.inFlight?.has(page))) {
         deleteBlocks(cut, file.ino, first, first + all.length - 1);

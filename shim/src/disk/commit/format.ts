@@ -16,13 +16,16 @@ import { noBytes, type Page } from '../tree/page.ts';
 /** The version of the format that this code writes. It also reads version 1. */
 export const FORMAT_VERSION = 3;
 
+/** The same format in IndexedDB, from the first extent on that is stored as a Blob. */
+const BLOBS_VERSION = 4;
+
 /** Bytes of file data in a block of a new disk. */
 export const DEFAULT_BLOCK_SIZE = 16384;
 
 /** Blocks in an extent of a new disk. */
 export const DEFAULT_EXTENT_BLOCKS = 32;
 
-/** Firefox stores a value of 1 MiB as a file, in half the time that its database takes. */
+/** The same for a disk that Firefox creates. Only earlier releases write its extents. */
 export const FIREFOX_EXTENT_BLOCKS = 64;
 
 /** The data of a file of up to this many bytes is stored in its inode's group. */
@@ -72,10 +75,10 @@ export function groupIndexOf(ino: number): number {
 }
 
 /** The value of `meta['format']`. */
-export function encodeFormat(format: Format): Uint8Array {
+export function encodeFormat(format: Format, version = FORMAT_VERSION): Uint8Array {
   const writer = new ByteWriter();
   for (const char of FORMAT_MAGIC) writer.uint8(char.charCodeAt(0));
-  writer.uint32(FORMAT_VERSION);
+  writer.uint32(version);
   writer.uint32(format.blockSize);
   writer.uint32(format.diskId);
   writer.uint32(format.extentBlocks);
@@ -98,11 +101,12 @@ export function decodeFormat(
     if (reader.uint8() !== char.charCodeAt(0))
       throw new DiskError('EIO', 'this is not a backtab disk');
   }
-  const version = reader.uint32();
+  const stored = reader.uint32();
+  const version = stored === BLOBS_VERSION ? FORMAT_VERSION : stored;
   if (version > FORMAT_VERSION) {
     throw new DiskError(
       'EINVAL',
-      `the disk has format version ${version} and this backtab reads versions up to ${FORMAT_VERSION}: use a newer backtab`,
+      `the disk has format version ${version} and this backtab reads versions up to ${BLOBS_VERSION}: use a newer backtab`,
     );
   }
   const format = {
@@ -117,6 +121,17 @@ export function decodeFormat(
     throw new DiskError('EIO', 'the format record is damaged: restore the disk from a copy');
   }
   return format;
+}
+
+/** The format record of the same disk with Blobs. Undefined unless this one is intact and current. */
+export function markBlobs(bytes: Uint8Array): Uint8Array | undefined {
+  try {
+    const format = decodeFormat(bytes, DEFAULT_EXTENT_BLOCKS);
+    return format.version === FORMAT_VERSION ? encodeFormat(format, BLOBS_VERSION) : undefined;
+  } catch {
+    // The next mount reports the damage.
+    return undefined;
+  }
 }
 
 /** Reads a format record in which one bit may be flipped. Nothing can be salvaged without it. */

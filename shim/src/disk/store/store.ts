@@ -26,6 +26,12 @@ export type Table = (typeof tables)[number];
  */
 export type Key = number | string | readonly [number, number | string];
 
+/** The bytes `[from, to)` of a value. */
+export interface ByteRange {
+  readonly from: number;
+  readonly to: number;
+}
+
 /** Keys from `from` to `to`, both included. */
 export interface KeyRange {
   readonly from: Key;
@@ -35,18 +41,23 @@ export interface KeyRange {
    * return them with these keys unseen, so the caller must check that each value belongs to its key.
    */
   readonly likelyKeys?: readonly Key[];
+  /**
+   * For a read of one key in `blocks`: the bytes of its value that the caller needs. A store may return only
+   * these, and then sets {@link StoreRecord.isPart}.
+   */
+  readonly part?: ByteRange;
 }
 
 /** One change of a transaction. Values are whole buffers, never subarrays of others. */
-export type StoreOperation =
+export type StoreOperation<Value = Uint8Array> =
   /**
    * Writes a new record; the whole transaction aborts if the key is taken. Allowed as the last
    * operation only: once `commit()` has been called on a transaction, Firefox lets it complete
    * although a request has failed, unless that was its last.
    */
-  | { readonly kind: 'add'; readonly table: Table; readonly key: Key; readonly value: Uint8Array }
+  | { readonly kind: 'add'; readonly table: Table; readonly key: Key; readonly value: Value }
   /** Writes a record, replacing an earlier one. */
-  | { readonly kind: 'put'; readonly table: Table; readonly key: Key; readonly value: Uint8Array }
+  | { readonly kind: 'put'; readonly table: Table; readonly key: Key; readonly value: Value }
   /** Deletes every record in the range. */
   | { readonly kind: 'delete'; readonly table: Table; readonly range: KeyRange };
 
@@ -54,6 +65,8 @@ export type StoreOperation =
 export interface StoreRecord {
   readonly key: Key;
   readonly value: Uint8Array;
+  /** The value has only the bytes of {@link KeyRange.part}, or fewer if it ends earlier. */
+  readonly isPart?: true;
 }
 
 /** See {@link Store.borrow}. */

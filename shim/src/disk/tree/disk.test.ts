@@ -471,11 +471,11 @@ test('a missing journal record is damage; a newer format is refused', async () =
 
   const newer = await closedDisk();
   const { key, value } = only(newer, 'meta');
-  value[8] = 4;
+  value[8] = 5;
   newer.apply([{ kind: 'put', table: 'meta', key, value }]);
   await assert.rejects(
     openDisk(testHost, new MemoryStore(newer), quiet),
-    /format version 4.*newer backtab/,
+    /format version 5.*newer backtab/,
   );
 });
 

@@ -489,17 +489,19 @@ export abstract class FileData {
    * keeps them there: they are added to `pinned`, for the caller to let go.
    */
   async #pinEnds(file: FileInode, offset: number, end: number, pinned: Page[]): Promise<void> {
-    for (const at of [offset, end - 1]) {
-      const index = Math.floor(at / this.blockSize);
-      if (!this.#covers(file, index, offset, end)) await this.#pin(file, index, pinned);
-    }
+    const ends = [offset, end - 1]
+      .map((at) => Math.floor(at / this.blockSize))
+      .filter((index) => !this.#covers(file, index, offset, end));
+    // Two misses in a row would look like the start of a scan.
+    for (const index of ends)
+      await this.#pin(file, index, pinned, ends.includes(index + 1) ? 2 : 1);
   }
 
-  /** Has a page in memory, unless it is a hole, and adds it to `pinned`. */
-  async #pin(file: FileInode, index: number, pinned: Page[]): Promise<void> {
+  /** Has a page in memory, unless it is a hole, and adds it to `pinned`. A miss reads `count` pages. */
+  async #pin(file: FileInode, index: number, pinned: Page[], count = 1): Promise<void> {
     let page = this.#find(file, index);
     while (page === undefined && file.isStored(index)) {
-      await this.#readAhead.load(file, index, 1);
+      await this.#readAhead.load(file, index, count);
       page = this.#find(file, index);
     }
     if (page === undefined) return;

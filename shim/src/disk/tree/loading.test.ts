@@ -101,7 +101,7 @@ for (const size of [300, 9000]) {
       const bytes = await readFile(disk, `${Math.floor(i / 10)}/${i}`);
       assert.equal(Buffer.compare(bytes, pattern(size, i)), 0);
     }
-    assert.ok(store.reads.length < 80, `${store.reads.length} reads`);
+    assert.ok(store.reads.length < (size < 4096 ? 80 : 160), `${store.reads.length} reads`);
     await disk.close();
   });
 }

@@ -9,8 +9,8 @@ const SMALL_FILE_BLOCKS = 16;
 /** The first size of the window. */
 const MIN_WINDOW_BYTES = 64 << 10;
 
-/** Bytes of one read. Chromium delivers results of 1 MiB or more at half the speed. */
-const BATCH_BYTES = 256 << 10;
+/** Bytes of one read. Chromium's browser process takes more CPU time per byte for larger results. */
+const BATCH_BYTES = 64 << 10;
 
 /** How many inode numbers the search for further files looks ahead. */
 const MAX_SPAN = 1024;

@@ -1,6 +1,6 @@
 import { EXTENT_KEYS } from '../commit/format.ts';
 import { DiskError } from '../error.ts';
-import type { Key, StoreRecord } from '../store/store.ts';
+import type { Key, KeyRange, StoreRecord } from '../store/store.ts';
 import { decoded, reading } from './damage.ts';
 import type { ReaderParts } from './inode-table.ts';
 import type { FileInode } from './inode.ts';
@@ -40,60 +40,18 @@ export class StoredBlocks implements BlockSource {
     this.#parts = parts;
   }
 
-  async read(file: FileInode, wanted: number, wantedEnd: number): Promise<void> {
-    const { store, codec, cache } = this.#parts;
-    const { extentBlocks } = codec;
-    const { ino, truncations } = file;
-    // An extent is read whole, so the blocks that replace parts of it are needed too.
-    const first = wanted < file.extentEnd ? wanted - (wanted % extentBlocks) : wanted;
-    const end = Math.min(codec.alignEnd(file, wantedEnd), file.storedBlocks);
-    if (end <= wanted) return;
-    const extentEnd = Math.min(end, file.extentEnd);
-    const commits: number[] = [];
-    const read = async (from: number, to: number): Promise<StoreRecord[]> => {
-      const range = { from: [ino, from], to: [ino, to] } as const;
-      const records = await reading(store.name, store.read('blocks', range));
-      commits.push(file.commits);
-      return records;
-    };
-    const extentOf = (index: number): number => EXTENT_KEYS + Math.floor(index / extentBlocks);
-    const [blocks, extents] = await Promise.all([
-      read(first, end - 1),
-      first < extentEnd ? read(extentOf(first), extentOf(extentEnd - 1)) : [],
+  async read(file: FileInode, first: number, wantedEnd: number): Promise<void> {
+    const { extentBlocks } = this.#parts.codec;
+    const end = Math.min(wantedEnd, file.storedBlocks);
+    if (end <= first) return;
+    if (first >= file.extentEnd || end - first >= extentBlocks) {
+      return this.#readWhole(file, first, end);
+    }
+    const next = Math.min(end, first - (first % extentBlocks) + extentBlocks);
+    await Promise.all([
+      this.#readPart(file, first, next),
+      this.read(file, next, end).catch(() => undefined),
     ]);
-    const isOutdated =
-      file.truncations !== truncations ||
-      Math.max(first, Math.min(end, file.extentEnd)) !== Math.max(first, extentEnd) ||
-      commits.some((count) => count !== file.commits);
-    if (isOutdated) return;
-
-    const values = new Map(blocks.map(({ key, value }) => [partOf(key), value]));
-    const shared = new Set<number>();
-    for (const { key, value } of extents) {
-      cache.reserve(extentBlocks);
-      const start = (partOf(key) - EXTENT_KEYS) * extentBlocks;
-      const parts = codec.splitExtent(value);
-      const isUnused = (i: number): boolean => values.has(start + i) || file.pages.has(start + i);
-      // The cache accounts for a shared buffer only if all of it is in use.
-      const shares = !parts.some((_, i) => isUnused(i));
-      for (const [i, part] of parts.entries()) {
-        // A page that is in memory needs its value too: adding the others may evict it.
-        if (values.has(start + i)) continue;
-        values.set(start + i, shares ? part : part.slice());
-        if (shares) shared.add(start + i);
-      }
-    }
-    const add = (index: number): DiskError | undefined =>
-      this.#add(file, index, values.get(index), shared.has(index) ? 'shared' : 'own');
-    // The page asked for comes last, so that even a cache smaller than this read keeps it.
-    for (let index = end - 1; index >= first; index--) {
-      if (index !== wanted) add(index);
-    }
-    const error = add(wanted);
-    if (error === undefined) return;
-    // No checkpoint can move the journal's newer bytes of this block.
-    if (file.unread?.has(wanted) === true) this.#parts.damage.report(error.message);
-    throw error;
   }
 
   readNow(file: FileInode, first: number, end: number): void {
@@ -165,6 +123,114 @@ export class StoredBlocks implements BlockSource {
     return indexes.filter((index) => index < storedBlocks);
   }
 
+  /** Reads a range of blocks, with all of each extent that it touches. */
+  async #readWhole(file: FileInode, wanted: number, wantedEnd: number): Promise<void> {
+    const { codec } = this.#parts;
+    const first = wanted < file.extentEnd ? wanted - (wanted % codec.extentBlocks) : wanted;
+    const end = Math.min(codec.alignEnd(file, wantedEnd), file.storedBlocks);
+    const extentEnd = Math.min(end, file.extentEnd);
+    const state = new ReadState(file, first, end);
+    const [blocks, extents] = await Promise.all([
+      state.note(this.#records(rangeOf(file, first, end - 1))),
+      first < extentEnd
+        ? state.note(this.#records(rangeOf(file, this.#keyOf(first), this.#keyOf(extentEnd - 1))))
+        : [],
+    ]);
+    if (state.isOutdated) return;
+    const runs = extents.map(({ key, value }) => ({
+      first: (partOf(key) - EXTENT_KEYS) * codec.extentBlocks,
+      value,
+    }));
+    this.#addAll(file, wanted, indexesOf(first, end), blocks, runs);
+  }
+
+  /** Reads blocks within one extent. The store may then read only that part of the extent. */
+  async #readPart(file: FileInode, first: number, end: number): Promise<void> {
+    const { store, codec } = this.#parts;
+    const { extentBlocks, stride } = codec;
+    const start = first - (first % extentBlocks);
+    const listReplaced = async (): Promise<Set<number>> => {
+      const keys = store.keys('blocks', rangeOf(file, start, start + extentBlocks - 1));
+      return new Set((await reading(store.name, keys)).map(partOf));
+    };
+    const state = new ReadState(file, start, start + extentBlocks);
+    // The first listing says which records to read, and the second one is from the same state as those.
+    const expected = await listReplaced();
+    const wanted = indexesOf(first, end);
+    const part = { from: (first - start) * stride, to: (end - start) * stride };
+    const [replaced, blocks, [extent]] = await Promise.all([
+      state.note(listReplaced()),
+      wanted.some((index) => expected.has(index))
+        ? state.note(this.#records(rangeOf(file, first, end - 1)))
+        : [],
+      wanted.every((index) => expected.has(index))
+        ? []
+        : state.note(this.#records({ ...rangeOf(file, this.#keyOf(first)), part })),
+    ]);
+    if (state.isOutdated || wanted.some((each) => expected.has(each) !== replaced.has(each)))
+      return;
+    const isWhole = extent !== undefined && extent.isPart === undefined;
+    const indexes = isWhole
+      ? indexesOf(start, start + extentBlocks).filter(
+          (index) => (index >= first && index < end) || !replaced.has(index),
+        )
+      : wanted;
+    const runs =
+      extent === undefined ? [] : [{ first: isWhole ? start : first, value: extent.value }];
+    this.#addAll(file, first, indexes, blocks, runs);
+  }
+
+  #records(range: KeyRange): Promise<StoreRecord[]> {
+    const { store } = this.#parts;
+    return reading(store.name, store.read('blocks', range));
+  }
+
+  /** The second number of the key of a block's extent. */
+  #keyOf(index: number): number {
+    return EXTENT_KEYS + Math.floor(index / this.#parts.codec.extentBlocks);
+  }
+
+  /**
+   * Makes the pages with these indexes from their own records, or else from runs of blocks of extents.
+   *
+   * @throws DiskError EIO if the block `wanted` is damaged
+   */
+  #addAll(
+    file: FileInode,
+    wanted: number,
+    indexes: readonly number[],
+    blocks: readonly StoreRecord[],
+    runs: readonly { first: number; value: Uint8Array }[],
+  ): void {
+    const { codec, cache, damage } = this.#parts;
+    // A page in memory may be newer than its value, also if adding the others evicts it.
+    const missing = new Set(indexes.filter((each) => file.isStored(each) && !file.pages.has(each)));
+    const values = new Map(blocks.map(({ key, value }) => [partOf(key), value]));
+    const shared = new Set<number>();
+    for (const { first, value } of runs) {
+      const parts = codec.splitExtent(value);
+      cache.reserve(parts.length);
+      const isUsed = (i: number): boolean => missing.has(first + i) && !values.has(first + i);
+      // The cache accounts for a shared buffer only if all of it is in use.
+      const shares = parts.every((_, i) => isUsed(i));
+      for (const [i, part] of parts.entries()) {
+        if (!isUsed(i)) continue;
+        values.set(first + i, shares ? part : part.slice());
+        if (shares && parts.length > 1) shared.add(first + i);
+      }
+    }
+    const add = (index: number): DiskError | undefined =>
+      this.#add(file, index, values.get(index), shared.has(index) ? 'shared' : 'own');
+    // The page asked for comes last, so that even a cache smaller than this read keeps it.
+    const isMissing = missing.delete(wanted);
+    for (const index of [...missing].reverse()) add(index);
+    const error = isMissing ? add(wanted) : undefined;
+    if (error === undefined) return;
+    // No checkpoint can move the journal's newer bytes of this block.
+    if (file.unread?.has(wanted) === true) damage.report(error.message);
+    throw error;
+  }
+
   /** A block's own record. One that is too long is not cut to a valid length. */
   #borrowBlock({ ino }: FileInode, index: number): Uint8Array | null | undefined {
     const { store, codec } = this.#parts;
@@ -192,6 +258,52 @@ export class StoredBlocks implements BlockSource {
     else cache.add(file, index, data ?? noBytes).isShared = buffer === 'shared';
     return undefined;
   }
+}
+
+/** Tells whether several reads of a file's blocks, which begin together, show its present state. */
+class ReadState {
+  readonly #file: FileInode;
+  readonly #first: number;
+  readonly #end: number;
+  readonly #truncations: number;
+  readonly #extentEnd: number;
+  readonly #commits: number[] = [];
+
+  constructor(file: FileInode, first: number, end: number) {
+    this.#file = file;
+    this.#first = first;
+    this.#end = end;
+    this.#truncations = file.truncations;
+    this.#extentEnd = this.#extentEndInRange;
+  }
+
+  get isOutdated(): boolean {
+    const { truncations, commits } = this.#file;
+    return (
+      truncations !== this.#truncations ||
+      this.#extentEndInRange !== this.#extentEnd ||
+      this.#commits.some((count) => count !== commits)
+    );
+  }
+
+  /** Waits for one of the reads. */
+  async note<T>(read: Promise<T>): Promise<T> {
+    const result = await read;
+    this.#commits.push(this.#file.commits);
+    return result;
+  }
+
+  get #extentEndInRange(): number {
+    return Math.max(this.#first, Math.min(this.#end, this.#file.extentEnd));
+  }
+}
+
+function rangeOf({ ino }: FileInode, from: number, to = from): KeyRange {
+  return { from: [ino, from], to: [ino, to] };
+}
+
+function indexesOf(first: number, end: number): number[] {
+  return Array.from({ length: end - first }, (_, i) => first + i);
 }
 
 /** Keys of the blocks table are pairs of numbers; anything else matches no block. */

@@ -94,6 +94,21 @@ test('a commit without space can be repeated, after the transaction that Firefox
   await store.commit([addRecord(1)], 'strict');
 });
 
+test('a commit without space is repeated by itself if a deleted Blob may hold the space', async (t) => {
+  extendNavigator(t, chromium);
+  const { store, database } = await openStore(t);
+  await store.commit([putBlock(1 << 19)], 'strict');
+  await store.read('blocks');
+  await store.commit([deleteBlocks], 'strict');
+  abortNext(t, database, 'QuotaExceededError');
+  const first = addRecord(1);
+  const commits = [store.commit([first], 'strict'), store.commit([addRecord(2)], 'strict')];
+  first.value.fill(0);
+  await Promise.all(commits);
+  const stored = (await store.read('journal')).map(({ value }) => value[0]);
+  assert.deepEqual(stored, [1, 2]);
+});
+
 test("Firefox's AbortError is a conflict only if the fence is taken", async (t) => {
   const { store, database } = await openStore(t);
   await store.commit([addRecord(1)], 'strict');

@@ -1,7 +1,7 @@
 import { DiskError } from '../../error.ts';
 import { nameInOrigin } from '../names.ts';
 import { diskNames } from './store.ts';
-import { readKeys, readRecords, request } from './records.ts';
+import { findRecords, isLoaded, loadRecords, readKeys, request, type Source } from './records.ts';
 import {
   CommitError,
   tables,
@@ -47,8 +47,17 @@ export class IndexedDbSnapshot implements Snapshot {
     this.#database.onversionchange = () => this.#database?.close();
   }
 
-  read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
-    return readRecords(this.#source(table), range);
+  async read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
+    const source = this.#source(table);
+    const found = await findRecords(source, range);
+    if (found.every(isLoaded)) return found;
+    // Only requests keep the transaction open, and the caller's next read has to follow one.
+    const progress = { isDone: false };
+    const end = (): boolean => (progress.isDone = true);
+    const loading = loadRecords(found, range?.part);
+    loading.then(end, end);
+    while (!progress.isDone) await source((each) => request(each.getKey(-1)));
+    return loading;
   }
 
   keys(table: Table, range: KeyRange): Promise<Key[]> {
@@ -68,9 +77,10 @@ export class IndexedDbSnapshot implements Snapshot {
     return new DiskError('ENOENT', `there is no disk "${this.name}"`);
   }
 
-  #source(table: Table): IDBObjectStore {
+  #source(table: Table): Source {
     if (this.#database === undefined) throw new CommitError('failed', 'the store is closed');
     this.#transaction ??= this.#database.transaction([...tables], 'readonly');
-    return this.#transaction.objectStore(table);
+    const source = this.#transaction.objectStore(table);
+    return (ask) => ask(source);
   }
 }

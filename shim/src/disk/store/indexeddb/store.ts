@@ -1,11 +1,22 @@
+import { markBlobs } from '../../commit/format.ts';
 import { DiskError } from '../../error.ts';
 import { isFirefox } from '../firefox.ts';
 import { diskOf, nameInOrigin } from '../names.ts';
 import { Ownership, type OwnershipOptions } from '../ownership.ts';
+import { collect, discardWritten, mayHoldSpace, noteDeletion, storesBlobs } from './blobs.ts';
+import { BlockReader } from './block-reader.ts';
 import { addToCatalog, databaseNames, removeFromCatalog } from './catalog.ts';
 import { beginNewLog } from './chromium-log.ts';
 import { reclaimQuota } from './chromium-quota.ts';
-import { keyRange, readKeys, readRecords, request, validKey } from './records.ts';
+import {
+  findRecords,
+  keyRange,
+  loadRecords,
+  readKeys,
+  request,
+  validKey,
+  type Source,
+} from './records.ts';
 import {
   CommitError,
   checkAdds,
@@ -37,11 +48,14 @@ export interface IndexedDbStoreOptions extends OwnershipOptions {
   readonly indexedDB?: IDBFactory | undefined;
 }
 
-/** A commit in flight. */
+/** An operation as IndexedDB gets it. */
+type Operation = StoreOperation<Uint8Array | Blob>;
+
+/** A transaction in flight. */
 interface Flight {
   /** Undefined until its transaction has ended. */
   isStored?: boolean;
-  /** Resolves when `commit` ends, to its error if it has one. */
+  /** Resolves when the attempt ends, to its error if it has one. */
   readonly outcome: PromiseWithResolvers<CommitError | undefined>;
   /** Resolves when the commit behind it no longer needs this thread. */
   successor?: Promise<void>;
@@ -53,8 +67,8 @@ export async function diskNames(): Promise<string[]> {
 }
 
 /**
- * A store in IndexedDB: one database per disk, one object store per table, keys and values as they
- * are. The disk is owned from `open` to `close`.
+ * A store in IndexedDB: one database per disk, one object store per table. Chromium gets
+ * extents as Blobs, and other keys and values stay as they are. The disk is owned from `open` to `close`.
  */
 export class IndexedDbStore implements NamedStore {
   readonly name: string;
@@ -64,7 +78,12 @@ export class IndexedDbStore implements NamedStore {
   readonly #indexedDB: IDBFactory;
   readonly #ownership: Ownership;
   #database: IDBDatabase | undefined;
+  readonly #blocks = new BlockReader(() => this.#connection());
+  /** Whether the format record is known to say that the disk has Blobs. */
+  #isMarked = false;
   #newest: Flight | undefined;
+  /** The newest commit in flight, which may take two transactions. */
+  #committing: { readonly done: Promise<void>; readonly mayRepeat: boolean } | undefined;
   /** What makes each commit under way fail. */
   readonly #commits = new Set<(error: Error) => void>();
 
@@ -100,23 +119,82 @@ export class IndexedDbStore implements NamedStore {
   }
 
   async read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
-    const transaction = this.#connection().transaction(table, 'readonly');
-    return readRecords(transaction.objectStore(table), range);
+    if (table === 'blocks') return this.#blocks.read(range);
+    return loadRecords(await findRecords(this.#source(table), range));
   }
 
-  async keys(table: Table, range: KeyRange): Promise<Key[]> {
-    const transaction = this.#connection().transaction(table, 'readonly');
-    return readKeys(transaction.objectStore(table), range);
+  keys(table: Table, range: KeyRange): Promise<Key[]> {
+    return table === 'blocks' ? this.#blocks.keys(range) : readKeys(this.#source(table), range);
   }
 
   async commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
     checkAdds(operations);
+    const earlier = this.#committing;
+    const mayRepeat = earlier?.mayRepeat === true || mayHoldSpace();
+    const prepared = operations.map((operation) => prepare(operation, mayRepeat));
+    const done = mayRepeat
+      ? this.#commitOrRepeat(prepared, durability, earlier?.done)
+      : this.#attempt(prepared, durability);
+    const committing = { done, mayRepeat };
+    this.#committing = committing;
+    try {
+      await done;
+    } finally {
+      for (const blob of blobsOf(prepared)) discardWritten(blob);
+      if (this.#committing === committing) this.#committing = undefined;
+    }
+  }
+
+  reclaim(): Promise<boolean> {
+    return reclaimQuota(this.#indexedDB, this.#connection());
+  }
+
+  async delete(): Promise<void> {
+    this.#disconnect();
+    noteDeletion(true);
+    try {
+      await request(this.#indexedDB.deleteDatabase(nameInOrigin(this.name)));
+      await removeFromCatalog(this.#indexedDB, nameInOrigin(this.name));
+    } finally {
+      await this.close();
+    }
+  }
+
+  async close(): Promise<void> {
+    // Such a commit may not have its transaction yet.
+    if (this.#committing?.mayRepeat === true) await this.#committing.done.catch(() => undefined);
+    this.#disconnect();
+    this.#ownership.release();
+  }
+
+  /**
+   * Repeats a commit that finds no space, once the files of deleted records have been freed. Such commits
+   * do not overlap, so that none passes one that is repeated.
+   */
+  async #commitOrRepeat(
+    operations: readonly Operation[],
+    durability: Durability,
+    earlier: Promise<void> | undefined,
+  ): Promise<void> {
+    if (earlier !== undefined) await earlier;
+    try {
+      await this.#attempt(operations, durability);
+    } catch (error) {
+      if (!(error instanceof CommitError) || error.reason !== 'full') throw error;
+      await collect();
+      await this.#attempt(operations, durability);
+    }
+  }
+
+  async #attempt(operations: readonly Operation[], durability: Durability): Promise<void> {
     const earlier = this.#newest;
     const flight: Flight = { outcome: Promise.withResolvers() };
     this.#newest = flight;
     let failure: CommitError | undefined;
     try {
-      await this.#transact(operations, durability, flight, earlier);
+      const transact = (): Promise<void> => this.#transact(operations, durability, flight, earlier);
+      const ofBlocks = operations.filter(({ table }) => table === 'blocks');
+      await (ofBlocks.length === 0 ? transact() : this.#blocks.commit(ofBlocks, transact));
       // The caller goes on to block this thread with its next commit, so the one behind has to be
       // under way first.
       if (flight.successor !== undefined) await flight.successor;
@@ -131,48 +209,28 @@ export class IndexedDbStore implements NamedStore {
     if (failure !== undefined) throw failure;
   }
 
-  reclaim(): Promise<boolean> {
-    return reclaimQuota(this.#indexedDB, this.#connection());
-  }
-
-  async delete(): Promise<void> {
-    this.#database?.close();
-    this.#database = undefined;
-    try {
-      await request(this.#indexedDB.deleteDatabase(nameInOrigin(this.name)));
-      await removeFromCatalog(this.#indexedDB, nameInOrigin(this.name));
-    } finally {
-      await this.close();
-    }
-  }
-
-  close(): Promise<void> {
-    this.#database?.close();
-    this.#database = undefined;
-    this.#ownership.release();
-    return Promise.resolve();
-  }
-
   /** Runs a commit's transaction, and fails with the browser's error. */
   async #transact(
-    operations: readonly StoreOperation[],
+    operations: readonly Operation[],
     durability: Durability,
     flight: Flight,
     earlier: Flight | undefined,
   ): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-    const names = [...new Set(operations.map(({ table }) => table))];
-    const hasFiles = operations.some(
-      (each) => each.kind !== 'delete' && each.value.length >= FILE_THRESHOLD,
-    );
-    const transaction = this.#connection().transaction(names, 'readwrite', {
+    const names = new Set(operations.map(({ table }) => table));
+    const marks = !this.#isMarked && blobsOf(operations).length !== 0;
+    if (marks) names.add('meta');
+    const hasFiles = operations.some((each) => sizeOf(each) >= FILE_THRESHOLD);
+    const transaction = this.#connection().transaction([...names], 'readwrite', {
       durability: hasFiles ? 'strict' : durability,
     });
-    const commit = mayCommitEarly(operations) ? () => transaction.commit() : () => undefined;
+    const commit =
+      !marks && mayCommitEarly(operations) ? () => transaction.commit() : () => undefined;
     let failedRequest: DOMException | null = null;
     // Only `complete` says that the transaction is there to stay, not any request's success.
     transaction.oncomplete = () => {
       flight.isStored = true;
+      this.#isMarked ||= marks;
       resolve(undefined);
     };
     transaction.onabort = () => reject(failedRequest ?? transaction.error ?? new Error('aborted'));
@@ -186,6 +244,7 @@ export class IndexedDbStore implements NamedStore {
         earlier.successor = Promise.race([decided, promise]).catch(() => undefined);
       }
       issue(transaction, operations);
+      if (marks) markFormat(transaction.objectStore('meta'));
     } catch (error) {
       transaction.abort();
       promise.catch(() => undefined);
@@ -213,14 +272,24 @@ export class IndexedDbStore implements NamedStore {
     return this.#database;
   }
 
-  #lose(why: string): void {
-    // Closing lets whoever wants the database go on; transactions under way still complete.
+  #source(table: Table): Source {
+    return (ask) => ask(this.#connection().transaction(table, 'readonly').objectStore(table));
+  }
+
+  /** Closing lets other users of the database go on. Transactions in flight still complete. */
+  #disconnect(): void {
     this.#database?.close();
     this.#database = undefined;
+    this.#blocks.reset();
+    this.#isMarked = false;
+  }
+
+  #lose(why: string): void {
+    this.#disconnect();
     this.onlost?.(new DiskError('EIO', `disk "${this.name}" is lost: ${why}`));
   }
 
-  async #commitError(operations: readonly StoreOperation[], error: unknown): Promise<CommitError> {
+  async #commitError(operations: readonly Operation[], error: unknown): Promise<CommitError> {
     const name = error instanceof DOMException || error instanceof Error ? error.name : '';
     if (name === 'QuotaExceededError') {
       return new CommitError('full', 'the origin is out of space', { cause: error });
@@ -243,7 +312,7 @@ export class IndexedDbStore implements NamedStore {
   }
 
   /** Firefox reports a taken key as an AbortError like any other, so look whether one is. */
-  async #isTaken(operations: readonly StoreOperation[]): Promise<boolean> {
+  async #isTaken(operations: readonly Operation[]): Promise<boolean> {
     try {
       for (const operation of operations) {
         if (operation.kind !== 'add') continue;
@@ -278,16 +347,50 @@ async function commitBehind(
  * Firefox then leaves out a request that fails, and stores the rest. Only a large transaction has
  * requests that write to a file themselves, and so can run out of space one by one.
  */
-function mayCommitEarly(operations: readonly StoreOperation[]): boolean {
+function mayCommitEarly(operations: readonly Operation[]): boolean {
   if (!isFirefox()) return true;
   // The size of a truncation is unknown.
   if (operations.some(({ kind, table }) => kind === 'delete' && table === 'blocks')) return false;
-  let bytes = 0;
-  for (const each of operations) if (each.kind !== 'delete') bytes += each.value.length;
-  return bytes < FILE_THRESHOLD;
+  return operations.reduce((sum, each) => sum + sizeOf(each), 0) < FILE_THRESHOLD;
 }
 
-function issue(transaction: IDBTransaction, operations: readonly StoreOperation[]): void {
+/**
+ * Turns an extent into a Blob.
+ *
+ * @param copies - whether the result must survive changes to the caller's buffers
+ */
+function prepare(operation: StoreOperation, copies: boolean): Operation {
+  if (operation.kind === 'delete') return operation;
+  const { table, value } = operation;
+  if (table === 'blocks' && value.length >= FILE_THRESHOLD && storesBlobs()) {
+    // cast: no value is in a SharedArrayBuffer.
+    return { ...operation, value: new Blob([value as Uint8Array<ArrayBuffer>]) };
+  }
+  return copies ? { ...operation, value: value.slice() } : operation;
+}
+
+function blobsOf(operations: readonly Operation[]): Blob[] {
+  return operations.flatMap((each) =>
+    each.kind !== 'delete' && each.value instanceof Blob ? each.value : [],
+  );
+}
+
+function sizeOf(operation: Operation): number {
+  if (operation.kind === 'delete') return 0;
+  return operation.value instanceof Blob ? operation.value.size : operation.value.length;
+}
+
+/** Raises the disk's version with its first Blob, which earlier releases would take for damage. */
+function markFormat(meta: IDBObjectStore): void {
+  const reading = meta.get('format');
+  reading.onsuccess = () => {
+    const record: unknown = reading.result;
+    const marked = record instanceof Uint8Array ? markBlobs(record) : undefined;
+    if (marked !== undefined) meta.put(marked, 'format');
+  };
+}
+
+function issue(transaction: IDBTransaction, operations: readonly Operation[]): void {
   for (const operation of operations) {
     const store = transaction.objectStore(operation.table);
     switch (operation.kind) {
