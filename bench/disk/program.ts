@@ -1,9 +1,10 @@
 /** Runs files.cc on a disk in a tab, and its baseline bare.ts. */
+import type { Page } from 'puppeteer-core';
 import type * as backtab from '../../shim/src/index.ts';
 import type { KillableBrowser } from '../../tests/support/killable-browser.ts';
 import { settleLog } from '../../tests/support/settled-log.ts';
 import { bundleWorker, compileBoth, served } from '../support/build.ts';
-import { askWorker, inTab, runInTab } from '../support/in-browsers.ts';
+import { askWorker, inTab, runInPage, runInTab } from '../support/in-browsers.ts';
 import { median } from '../support/report.ts';
 import type { BareRequest } from './bare.ts';
 
@@ -21,7 +22,12 @@ export function runFiles(
   return runInTab(browser, { program, args, disk });
 }
 
-/** The same with a log for what has to last, as if that had been there for long. */
+/** Runs the program in a tab that is open. */
+export function runFilesIn(page: Page, disk: string, ...args: string[]): Promise<string> {
+  return runInPage(page, { program, args, disk });
+}
+
+/** As {@link runFiles} with a log for what has to last, as if that had been there for long. */
 export async function runLogged(
   browser: KillableBrowser,
   disk: string,
@@ -32,7 +38,11 @@ export async function runLogged(
 }
 
 export function askBare(browser: KillableBrowser, request: BareRequest): Promise<number[]> {
-  return inTab(browser, (page) => askWorker<number[]>(page, bareWorker, request));
+  return inTab(browser, (page) => askBareIn(page, request));
+}
+
+export function askBareIn(page: Page, request: BareRequest): Promise<number[]> {
+  return askWorker<number[]>(page, bareWorker, request);
 }
 
 export function numbers(lines: string): number[] {
