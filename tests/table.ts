@@ -221,6 +221,7 @@ const browser = [
     basic(`${CRASH}/browser-kills`, STORAGE),
     more(`${CRASH}/storage`, STORAGE),
     slow(`${CRASH}/raft-storage`, `${DISK} raft-storage`),
+    slow(`${CRASH}/removed-space`, STORAGE),
     slow(
       {
         'tests/durability/crash/storage': 'write-ahead log | in a full origin | a large write that',
@@ -233,12 +234,14 @@ const browser = [
     { ...durability, env: firefox, seconds: 30 },
     basic(`${CRASH}/browser-kills`, STORAGE),
     slow(`${CRASH}/{storage,raft-storage}`, `${DISK} raft-storage`),
+    slow(`${CRASH}/removed-space`, STORAGE),
   ),
   node(
     'crash-sqlite',
     { ...durability, env: sqlite, seconds: 20 },
     basic(`${CRASH}/browser-kills`, STORAGE),
     slow(`${CRASH}/{storage,raft-storage}`, `${DISK} raft-storage`),
+    slow(`${CRASH}/removed-space`, STORAGE),
   ),
   node(
     'cli',
@@ -633,7 +636,7 @@ const integration = [
   node(
     'power-loss',
     { ...durability, cores: 0.5, seconds: 10 },
-    more(`${CRASH}/!(*-kills|storage|raft-storage)`, DISK),
+    more(`${CRASH}/!(*-kills|storage|raft-storage|removed-space)`, DISK),
     basic(`${CRASH}/power-loss`, DISK),
     slow(`${CRASH}/migration`, DISK),
   ),
