@@ -234,7 +234,7 @@ export class FaultyStore implements Store {
     const value = record.value.slice();
     const at = Math.floor(this.#next() * value.length);
     value[at] = (value[at] ?? 0) ^ (1 << Math.floor(this.#next() * 8));
-    return { key: record.key, value };
+    return { ...record, value };
   }
 
   async #delay(): Promise<void> {

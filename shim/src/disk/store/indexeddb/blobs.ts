@@ -16,15 +16,16 @@ const MAX_PRESSURE_BYTES = 1 << 30;
 /** The waits for a collection, each after a larger buffer. */
 const waitsMs = [50, 100, 200, 400, 1250, 3000];
 
-/** Blobs that were discarded since the last collection began. It is collected with the last of them. */
+/** Blobs that were discarded between two deletions. It is collected with the last of them. */
 interface Generation {
   bytes: number;
-  /** Whether a record has been deleted since, whose file one of them may hold. */
-  mayHoldSpace: boolean;
 }
 
 /* oxlint-disable eslint-js/no-restricted-syntax -- All nodes of a thread share its collector. */
-let generation: Generation = { bytes: 0, mayHoldSpace: false };
+let generation: Generation = { bytes: 0 };
+/** The earlier generations, which may hold the file of a deleted record: their collection, and their bytes. */
+const holders = new Map<Promise<void>, number>();
+let heldBytes = 0;
 let collecting: Promise<unknown> | undefined;
 /* oxlint-enable eslint-js/no-restricted-syntax */
 /** What lives as long as each Blob. */
@@ -49,7 +50,8 @@ export function discard(blob: Blob): void {
 
 /** The same for one that was written. An untouched buffer of its size shows its memory to the collector. */
 export function discardWritten(blob: Blob): void {
-  companions.set(blob, new ArrayBuffer(blob.size));
+  const buffer = allocate(blob.size);
+  if (buffer !== undefined) companions.set(blob, buffer);
 }
 
 /**
@@ -58,47 +60,56 @@ export function discardWritten(blob: Blob): void {
  * @param isRemoval - whether the user expects free space from that
  */
 export function noteDeletion(isRemoval: boolean): void {
-  generation.mayHoldSpace = generation.bytes !== 0;
-  if (isRemoval && generation.bytes >= EAGER_BYTES) void collect();
+  if (generation.bytes !== 0) endGeneration();
+  if (isRemoval && heldBytes >= EAGER_BYTES) void collect();
 }
 
 /** Whether {@link collect} may free a part of the quota. */
 export function mayHoldSpace(): boolean {
-  return generation.mayHoldSpace || collecting !== undefined;
+  return holders.size !== 0 || collecting !== undefined;
 }
 
-/** Resolves when the discarded Blobs have been collected, or after 5 s. */
+/** Resolves when the Blobs that may hold space have been collected, or after 5 s. */
 export async function collect(): Promise<void> {
   await collecting;
-  if (generation.mayHoldSpace) collecting = provoke().finally(() => (collecting = undefined));
+  if (holders.size !== 0) collecting ??= provoke().finally(() => (collecting = undefined));
   await collecting;
 }
 
-/** Allocates ever larger buffers until the collector has taken the present generation. */
+/** Allocates ever larger buffers until the collector has taken the present holders. */
 async function provoke(): Promise<void> {
-  const collected = endGeneration().then(() => true);
+  const awaited = [...holders.keys()];
+  const collected = Promise.all(awaited).then(() => true);
   for (const [attempt, waitMs] of waitsMs.entries()) {
     allocate(Math.min(MIN_PRESSURE_BYTES * 2 ** attempt, MAX_PRESSURE_BYTES));
     // oxlint-disable-next-line no-restricted-globals -- The collector runs in real time.
     const timeout = new Promise<false>((resolve) => setTimeout(resolve, waitMs, false));
     if (await Promise.race([collected, timeout])) return;
   }
+  // Another wait would not help.
+  for (const holder of awaited) forget(holder);
 }
 
-/** Resolves when it has been collected. A suspended async function could keep it alive. */
-function endGeneration(): Promise<void> {
-  const ended = generation;
-  generation = { bytes: 0, mayHoldSpace: false };
+function endGeneration(): void {
   const { promise, resolve } = Promise.withResolvers<undefined>();
-  finalizers.register(ended, resolve);
-  return promise;
+  finalizers.register(generation, resolve);
+  holders.set(promise, generation.bytes);
+  heldBytes += generation.bytes;
+  generation = { bytes: 0 };
+  void promise.then(() => forget(promise));
+}
+
+function forget(holder: Promise<void>): void {
+  heldBytes -= holders.get(holder) ?? 0;
+  holders.delete(holder);
 }
 
 /** The collector counts a buffer although the system gives it no memory until it is touched. */
-function allocate(bytes: number): void {
+function allocate(bytes: number): ArrayBuffer | undefined {
   try {
-    new ArrayBuffer(bytes);
+    return new ArrayBuffer(bytes);
   } catch {
     // An engine collects before it refuses memory.
+    return undefined;
   }
 }

@@ -7,7 +7,7 @@ import { testHost } from '../../../host/testing/hosts.ts';
 import { testSeeds } from '../../../host/testing/seeds.ts';
 import { EXTENT_KEYS } from '../../commit/format.ts';
 import { viewDisk } from '../../commit/mount.ts';
-import { findInode, openDisk, readFile, writeFile } from '../../index.ts';
+import { FaultyStore, findInode, openDisk, readFile, writeFile } from '../../index.ts';
 import { chromium, extendNavigator } from '../../testing/navigator.ts';
 import { Random } from '../../testing/random.ts';
 import type { KeyRange, StoreOperation } from '../store.ts';
@@ -73,6 +73,20 @@ test('a random read or partial overwrite fetches only its blocks', async (t) => 
   await check(2 * EXTENT - 4096);
   await disk.write(file, 9 * EXTENT + BLOCK - 100, new Uint8Array(200));
   assert.equal(cost.bytes, 6 * (BLOCK + 4));
+});
+
+test('a flipped bit in a part of an extent makes no zeros', async (t) => {
+  extendNavigator(t, chromium);
+  const store = new FaultyStore(testHost, new IndexedDbStore({ name: await diskWithFile() }));
+  const disk = await openDisk(testHost, store);
+  t.after(() => disk.close());
+  const file = await findInode(disk, 'file');
+  assert.ok(file.type === 'file');
+  const at = EXTENT + 5 * BLOCK;
+  store.inject({ bitFlip: 1 });
+  await assert.rejects(async () => disk.load(file, at, 4), { code: 'EIO' });
+  store.inject({});
+  assert.deepEqual([...(await disk.load(file, at, 4))], [...contents.subarray(at, at + 4)]);
 });
 
 test('a further miss in an extent needs no request', async (t) => {
@@ -216,7 +230,11 @@ test('a commit ends only after the Blobs that earlier reads have found', async (
   t.mock.method(Blob.prototype, 'arrayBuffer', () => loaded.promise);
   const ended: string[] = [];
   const both = [
-    store.read('blocks', only(EXTENT_KEYS)).then(() => ended.push('read')),
+    store.read('blocks', only(EXTENT_KEYS)).then(async () => {
+      // The result passes through the other stores before the disk uses it.
+      for (let step = 0; step < 100; step++) await Promise.resolve();
+      ended.push('read');
+    }),
     store.commit([put(0, 2)], 'relaxed').then(() => ended.push('commit')),
   ];
   // This read waits for the commit's transaction.

@@ -6,7 +6,7 @@ import { findRecords, loadRecord, loadRecords, pairsOf, readKeys, type Source } 
 /** Reads the `blocks` table for its owner, in order with the owner's commits. */
 export class BlockReader {
   readonly #connection: () => IDBDatabase;
-  readonly #cache = new LookupCache();
+  #cache = new LookupCache();
   readonly #reads = new Set<Promise<unknown>>();
   /** The table in the newest transaction that reads it, unless a commit has begun since. */
   #shared: IDBObjectStore | undefined;
@@ -38,7 +38,13 @@ export class BlockReader {
     this.#commits++;
     try {
       await transact();
-      if (earlierReads.length !== 0) await Promise.allSettled(earlierReads);
+      const unfinished = earlierReads.filter((each) => this.#reads.has(each));
+      if (unfinished.length !== 0) {
+        await Promise.allSettled(unfinished);
+        // Their callers must use the results first, or they would take them for outdated, again and again.
+        // oxlint-disable-next-line no-restricted-globals -- IndexedDB's events come in real time too.
+        await new Promise((resolve) => setTimeout(resolve));
+      }
       for (const operation of operations) this.#cache.apply(operation);
     } finally {
       this.#commits--;
@@ -52,6 +58,8 @@ export class BlockReader {
   reset(): void {
     this.#shared = undefined;
     this.#cache.clear();
+    // Reads in flight still fill the old one.
+    this.#cache = new LookupCache();
   }
 
   async #readWhole(range?: KeyRange): Promise<StoreRecord[]> {
@@ -59,18 +67,20 @@ export class BlockReader {
   }
 
   async #readPart(range: KeyRange): Promise<StoreRecord[]> {
-    const value = this.#commits === 0 ? this.#cache.blob(range) : undefined;
+    const cache = this.#cache;
+    const value = this.#commits === 0 ? cache.blob(range) : undefined;
     if (value !== undefined) return [await loadRecord({ key: range.from, value }, range.part)];
     const [found] = await findRecords(this.#source, range);
-    if (found?.value instanceof Blob) this.#cache.addBlob(range, found.value);
+    if (found?.value instanceof Blob) cache.addBlob(range, found.value);
     return found === undefined ? [] : [await loadRecord(found, range.part)];
   }
 
   async #list(range: KeyRange): Promise<Key[]> {
-    const kept = this.#commits === 0 ? this.#cache.keys(range) : undefined;
+    const cache = this.#cache;
+    const kept = this.#commits === 0 ? cache.keys(range) : undefined;
     if (kept !== undefined) return kept;
     const keys = await readKeys(this.#source, range);
-    this.#cache.addKeys(range, keys);
+    cache.addKeys(range, keys);
     return keys;
   }
 
