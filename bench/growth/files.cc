@@ -82,7 +82,7 @@ void DeleteWhileListing(int size) {
   });
 }
 
-std::mt19937_64 generator;
+std::mt19937_64 generator;  // NOLINT(bugprone-random-generator-seed)
 
 // Browsers compress what they store, so the data must not repeat within a piece.
 std::vector<uint64_t> RandomBytes(int size) {

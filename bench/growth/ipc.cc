@@ -25,6 +25,7 @@ key_t KeyOf(int number) { return 0x40000000 + (getpid() % 0x4000 << 16) + number
 template <typename Get, typename Remove>
 void CreateAmongObjects(int size, Get get, Remove remove) {
   std::vector<int> ids;
+  ids.reserve(size);
   for (int i = 0; i < size; i++) ids.push_back(Checked(get(KeyOf(i))));
   // Two at a time, so that the table has free places at both ends.
   Report([&](uint64_t) {

@@ -33,6 +33,7 @@ timer_t StartPosixTimer(uint64_t number) {
 template <typename Start>
 auto StartTimers(int count, Start start) {
   std::vector<decltype(start(0))> timers;
+  timers.reserve(count);
   for (int i = 0; i < count; i++) timers.push_back(start(i));
   return timers;
 }

@@ -265,7 +265,12 @@ void WritePipe(int size) {
 void WaitOnOneEpoll(int size) {
   const int counter = Checked(eventfd(0, EFD_NONBLOCK));
   const int epoll = Watch(NewEpoll(), counter, EPOLLIN | EPOLLET);
-  WakeOneOf(size, [=](int) { while (!TryTake(AwaitEvent(epoll))); }, [=] { Put(counter); });
+  WakeOneOf(
+      size,
+      [=](int) {
+        while (!TryTake(AwaitEvent(epoll))) continue;
+      },
+      [=] { Put(counter); });
 }
 
 void PostSemaphore(int size) {

@@ -60,7 +60,7 @@ inline int Main(int argc, char** argv, std::initializer_list<Work> works) {
     descriptors.rlim_cur = descriptors.rlim_max;
     MUST(setrlimit(RLIMIT_NOFILE, &descriptors) == 0);
     current_work = work.name;
-    work.run(std::atoi(argv[2]));
+    work.run(static_cast<int>(std::strtol(argv[2], nullptr, 10)));
     _exit(0);  // Threads may still be blocked on objects that `exit` would destroy.
   }
   std::fprintf(stderr, "usage: %s [NAME SIZE]\n", argv[0]);

@@ -26,6 +26,7 @@ class HashLink : public ListNode<HashLink> {
   ~HashLink() { Unlink(); }
 
   // Does nothing if the element is in no index.
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): it also updates the count.
   void Unlink();
 
  private:

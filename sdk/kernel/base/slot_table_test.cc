@@ -11,7 +11,7 @@ namespace {
 TEST(SlotTable, GivesTheLowestFreeNumberAndEndsAtTheHighestUsed) {
   constexpr unsigned kSeed = 1;
   SCOPED_TRACE(testing::Message() << "seed " << kSeed);
-  std::minstd_rand random(kSeed);
+  std::minstd_rand random(kSeed);  // NOLINT(bugprone-random-generator-seed)
   int target = 0;
   SlotTable<int*> table;
   std::set<size_t> used;

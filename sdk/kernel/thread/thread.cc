@@ -87,6 +87,7 @@ ZombieThread::ZombieThread(const Thread& original) : thread(original.process, ta
 }
 
 Thread& MainThreadOf(Process& process) {
+  // NOLINTNEXTLINE(clang-analyzer-core.uninitialized.UndefReturn): it is running or a zombie.
   return process.zombie_thread ? process.zombie_thread->thread : *FindMainThread(process);
 }
 

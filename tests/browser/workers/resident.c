@@ -20,7 +20,7 @@ static void Fill(int mebibytes) {
 
 int main(int argc, char** argv) {
   const char* way = argc > 1 ? argv[1] : "";
-  const int count = argc > 2 ? atoi(argv[2]) : 0;
+  const int count = argc > 2 ? (int)strtol(argv[2], NULL, 10) : 0;
   long result = 0;
   if (strcmp(way, "uptime") == 0) {
     struct timespec now;

@@ -26,7 +26,7 @@ bool Sleeps(pid_t process) {
 }
 
 template <typename Body>
-pid_t StartWaiter(Body body) {
+pid_t StartWaiter(const Body& body) {
   const pid_t child = StartChild(body);
   YieldUntil([&] { return Sleeps(child); });
   return child;
@@ -46,8 +46,8 @@ void Kill(pid_t child) {
 void TakeTurns(const char* title, const std::function<void()>& take,
                const std::function<void()>& give) {
   Section(title);
-  std::vector<pid_t> children;
-  for (int i = 0; i < 5; ++i) children.push_back(StartWaiter(take));
+  std::vector<pid_t> children(5);
+  for (pid_t& child : children) child = StartWaiter(take);
   Stop(children[0]);
   Kill(children[2]);
   for (const int expected : {1, 3, 4}) {
