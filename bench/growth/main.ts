@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import { freePorts } from '../../shim/src/net/testing/ports.ts';
 import { root } from '../../tests/support/tool.ts';
 import { buildTargets, compile, compileBoth } from '../support/build.ts';
-import { inBrowsers } from '../support/in-browsers.ts';
+import { browsers, inIsolatedBrowser } from '../support/in-browsers.ts';
 import { report, type Unit } from '../support/rows.ts';
-import { inNode, inPages, type Place } from './places.ts';
+import { inNode, inPage, type Place } from './places.ts';
 import { build, programNames, type Program } from './programs.ts';
 
 const parts = process.env['BACKTAB_PARTS']?.split(' ') ?? [...programNames, 'nodes', 'raftd'];
@@ -129,4 +129,5 @@ async function measure(place: Place): Promise<void> {
 
 for (const program of programs) await measureOnLinux(program);
 await inNode(measure);
-await inBrowsers((pages) => measure(inPages(pages)));
+for (const name of browsers)
+  await inIsolatedBrowser(name, async (browser) => measure(inPage(await browser.open(), name)));

@@ -1,13 +1,12 @@
 /** Node.js and the browsers, behind one interface. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Page } from 'puppeteer-core';
 import * as backtab from 'backtab';
 import { setDiskDirectory } from 'backtab/node';
-import { browserTitle } from '../../cli/src/browser/browsers.ts';
-import type { Pages } from '../../tests/support/pages.ts';
+import { browserTitle, type BrowserName } from '../../cli/src/browser/browsers.ts';
 import { PACKAGE } from '../../tests/support/spawned.ts';
 import { bundleWorker, served } from '../support/build.ts';
-import { inTab } from '../support/in-browsers.ts';
 import { output } from '../support/report.ts';
 import type { Api } from './nodes.ts';
 import * as tasks from './tasks.ts';
@@ -53,28 +52,25 @@ declare global {
 
 const bundle = await bundleWorker('growth/tasks');
 
-/** Each task has a tab of its own. */
-export function inPages(pages: Pages): Place {
-  return place(browserTitle(pages.browser), served, (name, ...args) =>
-    inTab(pages, async (page) => {
-      await page.evaluate(
-        async (urls, task, given) => {
-          const [api, all] = await Promise.all(urls.map((url): Promise<unknown> => import(url)));
-          // cast: the bundle of tasks.ts.
-          const running = (all as Record<typeof task, Task>)[task](api, ...given);
-          globalThis.growthTask = running.then((result) => ({ result }));
-        },
-        [PACKAGE, bundle],
-        name,
-        args,
+export function inPage(page: Page, browser: BrowserName): Place {
+  return place(browserTitle(browser), served, async (name, ...args) => {
+    await page.evaluate(
+      async (urls, task, given) => {
+        const [api, all] = await Promise.all(urls.map((url): Promise<unknown> => import(url)));
+        // cast: the bundle of tasks.ts.
+        const running = (all as Record<typeof task, Task>)[task](api, ...given);
+        globalThis.growthTask = running.then((result) => ({ result }));
+      },
+      [PACKAGE, bundle],
+      name,
+      args,
+    );
+    // A task may take longer than one command to the browser is allowed to.
+    for (;;) {
+      const done = await page.evaluate(() =>
+        Promise.race([growthTask, new Promise<null>((end) => setTimeout(end, 10_000, null))]),
       );
-      // A task may take longer than one command to the browser is allowed to.
-      for (;;) {
-        const done = await page.evaluate(() =>
-          Promise.race([growthTask, new Promise<null>((end) => setTimeout(end, 10_000, null))]),
-        );
-        if (done !== null) return done.result;
-      }
-    }),
-  );
+      if (done !== null) return done.result;
+    }
+  });
 }
