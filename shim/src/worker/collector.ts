@@ -8,11 +8,12 @@ import type { Clock } from '../host/clock.ts';
 const PAUSE_MS = 100;
 
 /**
- * A node that has lived so long, in ms, may be large. Its first attempts have no pause, because the next node
+ * A node that has lived so long, in ms, may be large. The next node waits for some quick attempts, because it
  * might compute for hours without letting a timer run.
  */
 const LONG_LIFE_MS = 100;
-const IMMEDIATE_ATTEMPTS = 2;
+const QUICK_ATTEMPTS = 10;
+const QUICK_PAUSE_MS = 2;
 
 /** V8 usually needs one or two. */
 const ATTEMPTS = 10;
@@ -25,8 +26,13 @@ export class Collector {
   readonly #clock: Clock;
   readonly #onleak: () => void;
   /** Unlike a look at a `WeakRef`, a registry does not keep its target through a running collection. */
-  readonly #registry = new FinalizationRegistry<symbol>((token) => this.#remaining.delete(token));
+  readonly #registry = new FinalizationRegistry<symbol>((token) => {
+    this.#remaining.delete(token);
+    this.#stopWaitingFor(token);
+  });
   readonly #remaining = new Set<symbol>();
+  /** The node in its quick attempts, and what waits for them. */
+  #awaited: { readonly token: symbol; readonly callbacks: (() => void)[] } | undefined;
 
   /** @param onleak - Called for each node that survives all attempts. */
   constructor(clock: Clock, onleak: () => void) {
@@ -39,15 +45,36 @@ export class Collector {
     const token = Symbol();
     this.#remaining.add(token);
     this.#registry.register(host, token);
-    this.#attempt(token, ATTEMPTS, host.now() > LONG_LIFE_MS ? IMMEDIATE_ATTEMPTS : 0);
+    const isLong = host.now() > LONG_LIFE_MS;
+    if (isLong) this.#awaited = { token, callbacks: [] };
+    this.#attempt(token, ATTEMPTS + (isLong ? QUICK_ATTEMPTS : 0));
   }
 
-  #attempt(token: symbol, left: number, immediate: number): void {
-    this.#clock.after(immediate > 0 ? 0 : PAUSE_MS, () => {
+  /** Calls back, in order, when the worker is ready for another node. */
+  whenReady(callback: () => void): void {
+    if (this.#awaited === undefined) callback();
+    else this.#awaited.callbacks.push(callback);
+  }
+
+  #attempt(token: symbol, left: number): void {
+    const isQuick = left > ATTEMPTS;
+    if (!isQuick) this.#stopWaitingFor(token);
+    this.#clock.after(isQuick ? QUICK_PAUSE_MS : PAUSE_MS, () => {
       if (!this.#remaining.has(token)) return;
-      if (left > 0 && applyPressure()) this.#attempt(token, left - 1, immediate - 1);
-      else this.#onleak();
+      if (left > 0 && applyPressure()) {
+        this.#attempt(token, left - 1);
+        return;
+      }
+      this.#onleak();
+      this.#stopWaitingFor(token);
     });
+  }
+
+  #stopWaitingFor(token: symbol): void {
+    if (this.#awaited?.token !== token) return;
+    const { callbacks } = this.#awaited;
+    this.#awaited = undefined;
+    for (const callback of callbacks) callback();
   }
 }
 

@@ -21,7 +21,7 @@ const receive = serveNode({
 });
 // `self` is typed as a window; both have message events.
 self.addEventListener('message', ({ data }: MessageEvent<ToWorker | WriteLogMessage>) => {
-  if (data.type !== 'write-log') receive(data);
+  if (data.type !== 'write-log') collector.whenReady(() => receive(data));
   else void writeLog(data.file, data.writes).then((isWritten) => postMessage(isWritten));
 });
 
