@@ -95,6 +95,34 @@ test('a listing reads the inodes of its first names only, and the others in a fe
   await disk.close();
 });
 
+for (const seed of testSeeds(3)) {
+  test(`reads finish in a cache that dirty pages have filled, seed ${seed}`, async (t) => {
+    const random = new Random(seed);
+    const contents = random.bytes(9 << 20);
+    for (const cacheSize of [1 << 16, 1 << 20, 3 << 20]) {
+      const [disk, store] = await reopen(new MemoryMedium(), { cacheSize });
+      const file = disk.createFile(disk.root, 'file');
+      await disk.write(file, 0, contents);
+      await disk.flush();
+      await disk.write(disk.createFile(disk.root, 'dirty'), 0, contents.subarray(0, 7 << 19));
+      // A read that evicts its own page would repeat for ever, without a turn of the event loop.
+      const read = store.read.bind(store);
+      let left = 0;
+      t.mock.method(store, 'read', (...args: Parameters<typeof read>) =>
+        left-- > 0 ? read(...args) : Promise.reject(new Error('the read makes no progress')),
+      );
+      for (let round = 0; round < 40; round++) {
+        const offset = round === 0 ? 31 << 14 : random.below(8 << 20);
+        const length = round === 0 ? 1 << 15 : 1 + random.below(1 << random.below(21));
+        left = 30 * (2 + (length >> 14));
+        const bytes = await disk.load(file, offset, length);
+        assert.equal(Buffer.compare(bytes, contents.subarray(offset, offset + length)), 0);
+      }
+      await disk.discard();
+    }
+  });
+}
+
 test('mounting reads little after a tree was unpacked and no checkpoint has run', async () => {
   const medium = new MemoryMedium();
   const [disk] = await reopen(medium);

@@ -48,10 +48,8 @@ export class StoredBlocks implements BlockSource {
       return this.#readWhole(file, first, end);
     }
     const next = Math.min(end, first - (first % extentBlocks) + extentBlocks);
-    await Promise.all([
-      this.#readPart(file, first, next),
-      this.read(file, next, end).catch(() => undefined),
-    ]);
+    const rest = this.read(file, next, end).catch(() => undefined);
+    await this.#readPart(file, first, next, rest);
   }
 
   readNow(file: FileInode, first: number, end: number): void {
@@ -144,8 +142,17 @@ export class StoredBlocks implements BlockSource {
     this.#addAll(file, wanted, indexesOf(first, end), blocks, runs);
   }
 
-  /** Reads blocks within one extent. The store may then read only that part of the extent. */
-  async #readPart(file: FileInode, first: number, end: number): Promise<void> {
+  /**
+   * Reads blocks within one extent. The store may then read only that part of the extent.
+   *
+   * @param other - a read whose pages come first, because in a full cache they would evict these
+   */
+  async #readPart(
+    file: FileInode,
+    first: number,
+    end: number,
+    other: Promise<void>,
+  ): Promise<void> {
     const { store, codec } = this.#parts;
     const { extentBlocks, stride } = codec;
     const start = first - (first % extentBlocks);
@@ -166,6 +173,7 @@ export class StoredBlocks implements BlockSource {
       wanted.every((index) => expected.has(index))
         ? []
         : state.note(this.#records({ ...rangeOf(file, this.#keyOf(first)), part })),
+      other,
     ]);
     if (state.isOutdated || wanted.some((each) => expected.has(each) !== replaced.has(each)))
       return;

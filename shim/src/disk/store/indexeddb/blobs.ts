@@ -16,6 +16,9 @@ const MAX_PRESSURE_BYTES = 1 << 30;
 /** The waits for a collection, each after a larger buffer. */
 const waitsMs = [50, 100, 200, 400, 1250, 3000];
 
+/** Chromium deletes the files of collected Blobs up to 5 s later. */
+const DELETION_DELAY_MS = 6000;
+
 /** Blobs that were discarded between two deletions. It is collected with the last of them. */
 interface Generation {
   bytes: number;
@@ -26,6 +29,7 @@ let generation: Generation = { bytes: 0 };
 /** The earlier generations, which may hold the file of a deleted record: their collection, and their bytes. */
 const holders = new Map<Promise<void>, number>();
 let heldBytes = 0;
+let collectedAt = -Infinity;
 let collecting: Promise<unknown> | undefined;
 /* oxlint-enable eslint-js/no-restricted-syntax */
 /** What lives as long as each Blob. */
@@ -58,15 +62,22 @@ export function discardWritten(blob: Blob): void {
  * Notes that a commit has deleted or replaced file data.
  *
  * @param isRemoval - whether the user expects free space from that
+ * @returns the collection, if this starts one
  */
-export function noteDeletion(isRemoval: boolean): void {
+export function noteDeletion(isRemoval: boolean): Promise<void> | undefined {
   if (generation.bytes !== 0) endGeneration();
-  if (isRemoval && heldBytes >= EAGER_BYTES) void collect();
+  return isRemoval && heldBytes >= EAGER_BYTES ? collect() : undefined;
 }
 
-/** Whether {@link collect} may free a part of the quota. */
+/** Whether a part of the quota may become free after {@link collect}. */
 export function mayHoldSpace(): boolean {
-  return holders.size !== 0 || collecting !== undefined;
+  return holders.size !== 0 || collecting !== undefined || isDeletionDue();
+}
+
+/** Whether Chromium may still be about to delete the files of collected Blobs. */
+export function isDeletionDue(): boolean {
+  // oxlint-disable-next-line no-restricted-globals -- Chromium's timer runs in real time.
+  return performance.now() - collectedAt < DELETION_DELAY_MS;
 }
 
 /** Resolves when the Blobs that may hold space have been collected, or after 5 s. */
@@ -96,7 +107,11 @@ function endGeneration(): void {
   holders.set(promise, generation.bytes);
   heldBytes += generation.bytes;
   generation = { bytes: 0 };
-  void promise.then(() => forget(promise));
+  void promise.then(() => {
+    forget(promise);
+    // oxlint-disable-next-line no-restricted-globals -- The same clock as in `isDeletionDue`.
+    collectedAt = performance.now();
+  });
 }
 
 function forget(holder: Promise<void>): void {

@@ -6,6 +6,7 @@ import { findRecords, loadRecord, loadRecords, pairsOf, readKeys, type Source } 
 /** Reads the `blocks` table for its owner, in order with the owner's commits. */
 export class BlockReader {
   readonly #connection: () => IDBDatabase;
+  readonly #oncollected: () => void;
   #cache = new LookupCache();
   readonly #reads = new Set<Promise<unknown>>();
   /** The table in the newest transaction that reads it, unless a commit has begun since. */
@@ -13,8 +14,10 @@ export class BlockReader {
   /** Commits in flight. The cache lacks them, so reads go to IndexedDB, where they wait their turn. */
   #commits = 0;
 
-  constructor(connection: () => IDBDatabase) {
+  /** @param oncollected - Called when the Blobs of a large removal have been collected. */
+  constructor(connection: () => IDBDatabase, oncollected: () => void) {
     this.#connection = connection;
+    this.#oncollected = oncollected;
   }
 
   read(range?: KeyRange): Promise<StoreRecord[]> {
@@ -50,7 +53,8 @@ export class BlockReader {
       this.#commits--;
     }
     for (const operation of operations) {
-      if (operation.kind === 'delete') noteDeletion(pairsOf(operation.range)?.length === Infinity);
+      if (operation.kind !== 'delete') continue;
+      void noteDeletion(pairsOf(operation.range)?.length === Infinity)?.then(this.#oncollected);
     }
   }
 

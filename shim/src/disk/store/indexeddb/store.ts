@@ -4,7 +4,14 @@ import { isFirefox } from '../firefox.ts';
 import { diskOf, nameInOrigin } from '../names.ts';
 import type { Invariants } from '../../../invariant.ts';
 import { Ownership, type OwnershipOptions } from '../ownership.ts';
-import { collect, discardWritten, mayHoldSpace, noteDeletion, storesBlobs } from './blobs.ts';
+import {
+  collect,
+  discardWritten,
+  isDeletionDue,
+  mayHoldSpace,
+  noteDeletion,
+  storesBlobs,
+} from './blobs.ts';
 import { BlockReader } from './block-reader.ts';
 import { addToCatalog, databaseNames, removeFromCatalog } from './catalog.ts';
 import { beginNewLog } from './chromium-log.ts';
@@ -49,6 +56,13 @@ export interface IndexedDbStoreOptions extends OwnershipOptions {
   readonly indexedDB?: IDBFactory | undefined;
 }
 
+/** How a commit that finds no space is repeated while Chromium may still delete files. */
+const REPEAT_PAUSE_MS = 500;
+const MOST_ATTEMPTS = 16;
+
+/** When the usage is measured after a collection. */
+const measurementsMs = [200, 1000, 4000];
+
 /** An operation as IndexedDB gets it. */
 type Operation = StoreOperation<Uint8Array | Blob>;
 
@@ -80,7 +94,10 @@ export class IndexedDbStore implements NamedStore {
   readonly #indexedDB: IDBFactory;
   readonly #ownership: Ownership;
   #database: IDBDatabase | undefined;
-  readonly #blocks = new BlockReader(() => this.#connection());
+  readonly #blocks = new BlockReader(
+    () => this.#connection(),
+    () => this.#measureUsage(),
+  );
   /** Whether the format record is known to say that the disk has Blobs. */
   #isMarked = false;
   #newest: Flight | undefined;
@@ -153,7 +170,7 @@ export class IndexedDbStore implements NamedStore {
 
   async delete(): Promise<void> {
     this.#disconnect();
-    noteDeletion(true);
+    void noteDeletion(true);
     try {
       await request(this.#indexedDB.deleteDatabase(nameInOrigin(this.name)));
       await removeFromCatalog(this.#indexedDB, nameInOrigin(this.name));
@@ -179,12 +196,18 @@ export class IndexedDbStore implements NamedStore {
     earlier: Promise<void> | undefined,
   ): Promise<void> {
     if (earlier !== undefined) await earlier;
-    try {
-      await this.#attempt(operations, durability);
-    } catch (error) {
-      if (!(error instanceof CommitError) || error.reason !== 'full') throw error;
-      await collect();
-      await this.#attempt(operations, durability);
+    for (let attempt = 1; ; attempt++) {
+      // The last attempt has to begin after the deletion.
+      const isLast = attempt > 1 && (!isDeletionDue() || attempt === MOST_ATTEMPTS);
+      if (attempt > 1) await this.reclaim();
+      try {
+        return await this.#attempt(operations, durability);
+      } catch (error) {
+        if (!(error instanceof CommitError) || error.reason !== 'full' || isLast) throw error;
+      }
+      if (attempt === 1) await collect();
+      // oxlint-disable-next-line no-restricted-globals -- Chromium deletes files in real time.
+      else await new Promise((resolve) => setTimeout(resolve, REPEAT_PAUSE_MS));
     }
   }
 
@@ -276,6 +299,15 @@ export class IndexedDbStore implements NamedStore {
   #connection(): IDBDatabase {
     if (this.#database === undefined) throw new CommitError('failed', 'the store is closed');
     return this.#database;
+  }
+
+  /** Chromium's SQLite returns the space of collected Blobs only with a transaction after it has heard of that. */
+  #measureUsage(): void {
+    const measure = (): void => {
+      if (this.#database !== undefined) this.reclaim().catch(() => undefined);
+    };
+    // oxlint-disable-next-line no-restricted-globals -- Chromium's processes run in real time.
+    for (const delayMs of measurementsMs) setTimeout(measure, delayMs);
   }
 
   #source(table: Table): Source {
