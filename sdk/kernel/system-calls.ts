@@ -114,7 +114,7 @@ export const systemCalls: Readonly<Record<string, readonly Entry[]>> = {
     partial(
       'getdents64',
       '`readdir` of `/` omits the [generated directories](#generated-files). Names that are ' +
-        'added during a listing appear after `rewinddir`.',
+        'added during a listing appear after `rewinddir`. In a mounted directory with more than 1,000 names, those that another program of the machine adds can appear earlier.',
     ),
     partial('fsync fdatasync', "They commit the file's whole disk."),
     partial(
