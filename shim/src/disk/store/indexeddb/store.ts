@@ -201,7 +201,8 @@ export class IndexedDbStore implements NamedStore {
       const isLast = attempt > 1 && (!isDeletionDue() || attempt === MOST_ATTEMPTS);
       if (attempt > 1) await this.reclaim();
       try {
-        return await this.#attempt(operations, durability);
+        await this.#attempt(operations, durability);
+        return;
       } catch (error) {
         if (!(error instanceof CommitError) || error.reason !== 'full' || isLast) throw error;
       }
