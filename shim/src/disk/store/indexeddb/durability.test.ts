@@ -94,21 +94,6 @@ test('a commit without space can be repeated, after the transaction that Firefox
   await store.commit([addRecord(1)], 'strict');
 });
 
-test('a commit without space is repeated by itself if a deleted Blob may hold the space', async (t) => {
-  extendNavigator(t, chromium);
-  const { store, database } = await openStore(t);
-  await store.commit([putBlock(1 << 19)], 'strict');
-  await store.read('blocks');
-  await store.commit([deleteBlocks], 'strict');
-  abortNext(t, database, 'QuotaExceededError');
-  const first = addRecord(1);
-  const commits = [store.commit([first], 'strict'), store.commit([addRecord(2)], 'strict')];
-  first.value.fill(0);
-  await Promise.all(commits);
-  const stored = (await store.read('journal')).map(({ value }) => value[0]);
-  assert.deepEqual(stored, [1, 2]);
-});
-
 test("Firefox's AbortError is a conflict only if the fence is taken", async (t) => {
   const { store, database } = await openStore(t);
   await store.commit([addRecord(1)], 'strict');
@@ -226,4 +211,20 @@ test('a snapshot of a disk that was just deleted leaves no database without tabl
   const listed = [{ name: nameInOrigin('net/gone'), version: 1 }];
   t.mock.method(indexedDB, 'databases', () => Promise.resolve(listed));
   await assert.rejects(new IndexedDbSnapshot('net/gone').open(), { code: 'ENOENT' });
+});
+
+// This comes last: for some seconds after a deletion, no store of the thread overlaps its commits.
+test('a commit without space is repeated by itself if a deleted Blob may hold the space', async (t) => {
+  extendNavigator(t, chromium);
+  const { store, database } = await openStore(t);
+  await store.commit([putBlock(1 << 19)], 'strict');
+  await store.read('blocks');
+  await store.commit([deleteBlocks], 'strict');
+  abortNext(t, database, 'QuotaExceededError');
+  const first = addRecord(1);
+  const commits = [store.commit([first], 'strict'), store.commit([addRecord(2)], 'strict')];
+  first.value.fill(0);
+  await Promise.all(commits);
+  const stored = (await store.read('journal')).map(({ value }) => value[0]);
+  assert.deepEqual(stored, [1, 2]);
 });
