@@ -95,6 +95,21 @@ test('a listing reads the inodes of its first names only, and the others in a fe
   await disk.close();
 });
 
+test('a read across extents finishes while the end of its file is dirty', async (t) => {
+  const store = new MemoryStore(new MemoryMedium());
+  const disk = await openDisk(testHost, store, { cacheSize: 1 << 20, defersSyncs: true });
+  const file = disk.createFile(disk.root, 'file');
+  const contents = new Random(1).bytes(9 << 20);
+  await disk.write(file, 0, contents);
+  const read = store.read.bind(store);
+  let left = 10_000;
+  t.mock.method(store, 'read', (...args: Parameters<typeof read>) =>
+    left-- > 0 ? read(...args) : Promise.reject(new Error('the read makes no progress')),
+  );
+  assert.equal(Buffer.compare(await disk.load(file, 0, contents.length), contents), 0);
+  await disk.discard();
+});
+
 for (const seed of testSeeds(3)) {
   test(`reads finish in a cache that dirty pages have filled, seed ${seed}`, async (t) => {
     const random = new Random(seed);
