@@ -86,7 +86,7 @@ function connectAmongNodes(backtab: Api, program: string, size: number, isByName
     const twenty = async (): Promise<void> => {
       for (let i = 0; i < 20; i++) await connect(isByName ? 'peer0' : address);
     };
-    return median(15, () => timed(twenty)).finally(() => network.leave());
+    return (await median(15, () => timed(twenty)).finally(() => network.leave())) / 20;
   });
 }
 

@@ -83,7 +83,7 @@ export async function requestBesideIdleClients(
     const hundred = async (): Promise<void> => {
       for (let i = 0; i < 100; i++) await ask(command('GET', 'first'), 2);
     };
-    return await median(21, () => timed(hundred));
+    return (await median(21, () => timed(hundred))) / 100;
   } finally {
     await cluster.stop();
   }
