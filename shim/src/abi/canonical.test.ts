@@ -131,15 +131,12 @@ test('a borrowed handle cannot be given away, and its object survives it', () =>
   const [loan] = table.takeLoans();
   assert.deepEqual([loan?.isOver, table.takeLoans()], [false, []]);
   assert.throws(() => table.take(handle, 0), Trap);
+  assert.throws(() => table.release(handle, 0), Trap);
   table.drop(handle, 0);
   assert.deepEqual([loan?.isOver, table.isBorrowed(handle)], [true, false]);
   // A later call may be lent something under the same number.
-  for (let again = 0; again !== handle;) {
-    again = table.borrow(thing, 0);
-    table.drop(again, 0);
-  }
+  assert.equal(table.borrow(thing, 0), handle);
   assert.equal(loan?.isOver, true);
-  table.borrow(thing, 0);
   table.dropAll();
   assert.equal(disposed, 0);
   table.drop(table.add(thing, 0, 0), 0);

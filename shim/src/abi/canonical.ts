@@ -4,6 +4,7 @@ import { Trap } from './errors.ts';
 import type { GuestMemory } from './guest-memory.ts';
 import { perType } from './per-type.ts';
 import type { SharedHandleTable } from './shared-handles.ts';
+import { sourceOf, type SourcedString } from './strings.ts';
 import { typedArrays } from './typed-arrays.ts';
 
 /** A value on its way: its parts are such values again, and resources are the objects behind handles. */
@@ -48,6 +49,8 @@ export interface Side {
   readonly asyncValues?: AsyncValues;
   /** With this, each list of numbers is lifted as a typed array, which it is told of. */
   readonly onTypedArray?: (list: ArrayBufferView<ArrayBuffer>) => void;
+  /** With this, each string is lifted as a {@link SourcedString}. */
+  readonly keepsEncoding?: boolean;
 }
 
 /** The types whose handles only the asynchronous ABI knows. */
@@ -301,9 +304,11 @@ export function lift(side: Side, type: ValueType, flat: Iterator<CoreValue>): Va
     case 'flags':
       return type.count === 32 ? word(flat) : word(flat) & (2 ** type.count - 1);
     case 'string': {
-      const text = side.memory.loadString(word(flat), word(flat));
+      const pointer = word(flat);
+      const length = word(flat);
+      const text = side.memory.loadString(pointer, length);
       charge(side, text.length, 0);
-      return text;
+      return side.keepsEncoding ? { text, ...sourceOf(side.memory.encoding, length >>> 0) } : text;
     }
     case 'list':
       return loadList(side, type.element, word(flat) >>> 0, word(flat) >>> 0);
@@ -412,7 +417,8 @@ function storeUnsigned(view: DataView, at: number, size: number, value: number):
 export function lower(side: Side, type: ValueType, value: Value, flat: CoreValue[]): void {
   switch (type.kind) {
     case 'string': {
-      const { pointer, length } = side.memory.allocateString(value as string); // cast: from `lift`.
+      // cast: from `lift`.
+      const { pointer, length } = side.memory.allocateString(value as string | SourcedString);
       flat.push(pointer, length);
       return;
     }

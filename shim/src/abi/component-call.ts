@@ -42,25 +42,35 @@ export interface Callee {
  *
  * @param caller - the component that calls, with the memory of the import's options.
  * @param provider - the one that is called, with the memory of the function's options.
+ * @param hasThreads - whether the caller has threads. Then it lends handles only while the arguments
+ *   are lifted, because the kernel's threads drop pollables that another thread is polling.
  */
 export function makeComponentCall(
   type: FunctionType,
   caller: Side,
   provider: Side,
   { call, postReturn }: Callee,
+  hasThreads = (): boolean => false,
 ): (...args: CoreValue[]) => Promise<CoreValue | undefined> {
   const params: ValueType = { kind: 'record', fields: type.params };
   const { result } = type;
   const resultInMemory = result !== undefined && flatten(result).length > 1;
+  const keepsEncoding = caller.memory.encoding !== 'utf8' || provider.memory.encoding !== 'utf8';
+  const fromCaller = keepsEncoding ? { ...caller, keepsEncoding } : caller;
+  const fromProvider = keepsEncoding ? { ...provider, keepsEncoding } : provider;
 
   return async (...args) => {
     caller.memory.renew();
     provider.memory.renew();
-    const values = liftPassed(caller, params, args, MAX_FLAT_PARAMS);
+    const values = liftPassed(fromCaller, params, args, MAX_FLAT_PARAMS);
+    const lent = caller.handles.takeLent();
+    const endsEarly = lent.length > 0 && hasThreads();
+    if (endsEarly) caller.handles.endLending(lent);
     const lowered = lowerArguments(provider, params, values);
     const loans = provider.handles.takeLoans();
     // cast: the function has the core type that its component type prescribes.
     const returned = (await call(...lowered)) as CoreValue | undefined;
+    if (!endsEarly) caller.handles.endLending(lent);
     if (loans.some(({ isOver }) => !isOver)) {
       throw new Trap('a borrowed resource was not dropped before the call returned');
     }
@@ -71,7 +81,7 @@ export function makeComponentCall(
       return undefined;
     }
     const flatResult = returned ?? 0;
-    const value = liftPassed(provider, result, [flatResult], 1);
+    const value = liftPassed(fromProvider, result, [flatResult], 1);
     postReturn?.(flatResult);
     if (!resultInMemory) {
       const flat: CoreValue[] = [];

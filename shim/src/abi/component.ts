@@ -34,6 +34,9 @@ const MAGIC = 0x6d736100;
 const MODULE_VERSION = 1;
 const COMPONENT_VERSION = 0x0001000d;
 
+/** The kind of an attribute of a name. */
+const VERSION_SUFFIX = 1;
+
 const componentSection = { import: 10, export: 11 } as const;
 
 /**
@@ -83,13 +86,13 @@ function readComponent(binary: Uint8Array<ArrayBuffer>): ComponentOutline {
     switch (id) {
       case componentSection.import:
         for (let count = contents.unsigned(); count > 0; count--) {
-          imports.push(contents.externalName());
+          imports.push(contents.externalName({ withSuffix: true }));
           skipExternalType(contents);
         }
         break;
       case componentSection.export:
         for (let count = contents.unsigned(); count > 0; count--) {
-          exports.push(contents.externalName());
+          exports.push(contents.externalName({ withSuffix: true }));
           if (contents.byte() === 0x00) contents.byte(); // a core sort takes two bytes
           contents.unsigned();
           if (contents.byte() === 0x01) skipExternalType(contents);
@@ -138,10 +141,13 @@ export function skipCoreImportType(reader: Reader): void {
   }
 }
 
-function skipLimits(reader: Reader): void {
+/** Skips the limits of a table or memory, whose numbers may have 64 bits. */
+export function skipLimits(reader: Reader): void {
   const flags = reader.byte();
-  reader.unsigned();
-  if ((flags & 1) !== 0) reader.unsigned();
+  // The minimum, and perhaps the maximum and the page size.
+  for (let count = 1 + (flags & 1) + ((flags >> 3) & 1); count > 0;) {
+    if (reader.byte() < 0x80) count--;
+  }
 }
 
 /** The type of an import or export (`externdesc`); type definitions are elsewhere, here are only indices. */
@@ -224,11 +230,24 @@ export class Reader {
     return names.decode(this.take(this.unsigned()));
   }
 
-  /** The name of a component's import or export. */
-  externalName(): string {
+  /**
+   * The name of a component's import or export. A labeled one goes by its label, as in jco, so the
+   * attributes `implements` and `external-id` do not matter.
+   *
+   * @param withSuffix - completes a version such as `0.2`. Only the host sees the rest of it: inside a
+   *   component, names match without.
+   */
+  externalName({ withSuffix = false } = {}): string {
     const form = this.byte();
-    if (form > 1) throw new RangeError(`names of form ${form} are unknown`);
-    return this.name();
+    if (form > 2) throw new RangeError(`names of form ${form} are unknown`);
+    let name = this.name();
+    for (let count = form === 2 ? this.count() : 0; count > 0; count--) {
+      const kind = this.byte();
+      if (kind > 2) throw new RangeError(`attributes of kind ${kind} are unknown`);
+      const value = this.name();
+      if (kind === VERSION_SUFFIX && withSuffix) name += value;
+    }
+    return name;
   }
 }
 

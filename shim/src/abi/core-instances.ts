@@ -84,7 +84,7 @@ export class CoreInstances {
   memoryOf(use: OptionsUse): GuestMemory {
     const binding = this.#bind(use);
     if (binding.guestMemory === undefined) {
-      binding.guestMemory = new GuestMemory(binding.encoding);
+      binding.guestMemory = new GuestMemory(binding.encoding, binding.memory !== undefined);
       this.attachMemories();
     }
     return binding.guestMemory;

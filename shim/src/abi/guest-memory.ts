@@ -2,7 +2,7 @@ import { Trap } from './errors.ts';
 import { GuestSink } from './guest-sink.ts';
 import type { StringEncoding } from './link.ts';
 import { ShortStrings } from './short-strings.ts';
-import { decodeString, encodeString } from './strings.ts';
+import { allocationSizes, decodeString, encodeString, type SourcedString } from './strings.ts';
 
 /** `cabi_realloc(oldPointer, oldSize, alignment, newSize)`, as the canonical ABI defines it. */
 export type Realloc = (
@@ -26,6 +26,7 @@ export class GuestMemory {
   bytes = new Uint8Array(0);
   /** All of the memory. */
   view = new DataView(new ArrayBuffer(0));
+  readonly encoding: StringEncoding;
 
   readonly #decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   readonly #encoder = new TextEncoder();
@@ -36,11 +37,15 @@ export class GuestMemory {
   #sink = new GuestSink(this);
   #memory: WebAssembly.Memory | undefined;
   #realloc: Realloc | undefined;
-  readonly #encoding: StringEncoding;
+  readonly #isExpected: boolean;
 
-  /** @param encoding - how the program has its strings */
-  constructor(encoding: StringEncoding = 'utf8') {
-    this.#encoding = encoding;
+  /**
+   * @param encoding - how the program has its strings
+   * @param isExpected - false if the functions pass only numbers, so that no memory will be attached
+   */
+  constructor(encoding: StringEncoding = 'utf8', isExpected = true) {
+    this.#isExpected = isExpected;
+    this.encoding = encoding;
   }
 
   /**
@@ -72,7 +77,10 @@ export class GuestMemory {
 
   /** Renews the views; needed when `bytes.length` is 0. */
   refresh(): void {
-    if (this.#memory === undefined) throw new Trap('an import was called before instantiation');
+    if (this.#memory === undefined) {
+      if (this.#isExpected) throw new Trap('an import was called before instantiation');
+      return;
+    }
     const buffer = this.#memory.buffer;
     this.bytes = new Uint8Array(buffer);
     this.view = new DataView(buffer);
@@ -94,11 +102,11 @@ export class GuestMemory {
   }
 
   /** Asks the guest for memory; all views of it taken before are void afterwards. */
-  allocate(alignment: number, size: number): number {
+  allocate(alignment: number, size: number, oldPointer = 0, oldSize = 0): number {
     if (this.#realloc === undefined)
       throw new Trap('the program does not export cabi_realloc; link it with backtab cc or c++');
     if (size >= UINT32) throw new Trap('a result is larger than the 4 GiB address space');
-    const pointer = this.#realloc(0, 0, alignment, size) >>> 0;
+    const pointer = this.#realloc(oldPointer, oldSize, alignment, size) >>> 0;
     if (this.bytes.length === 0) this.refresh();
     this.check(pointer, alignment, size);
     return pointer;
@@ -132,8 +140,8 @@ export class GuestMemory {
 
   /** A string parameter; traps unless it is valid in its encoding. */
   loadString(pointer: number, length: number): string {
-    if (this.#encoding !== 'utf8') {
-      return decodeString(this, this.#encoding, pointer >>> 0, length >>> 0);
+    if (this.encoding !== 'utf8') {
+      return decodeString(this, this.encoding, pointer >>> 0, length >>> 0);
     }
     const short = this.#shortStrings.load(this.bytes, pointer >>> 0, length >>> 0);
     if (short !== undefined) return short;
@@ -153,7 +161,7 @@ export class GuestMemory {
 
   /** Allocates and stores a string, and its pointer and length at `at`. */
   storeString(at: number, text: string): void {
-    if (this.#encoding !== 'utf8') {
+    if (this.encoding !== 'utf8') {
       const { pointer, length } = this.allocateString(text);
       this.storeList(at, pointer, length);
       return;
@@ -169,9 +177,20 @@ export class GuestMemory {
   }
 
   /** Allocates and stores a string in any encoding; the length is as the canonical ABI has it. */
-  allocateString(text: string): { readonly pointer: number; readonly length: number } {
-    const { bytes, alignment, length } = encodeString(this.#encoding, text);
-    const pointer = this.allocate(alignment, bytes.length);
+  allocateString(value: string | SourcedString): {
+    readonly pointer: number;
+    readonly length: number;
+  } {
+    const isPlain = typeof value === 'string';
+    const { bytes, alignment, length } = encodeString(this.encoding, isPlain ? value : value.text);
+    let pointer = 0;
+    if (isPlain) {
+      pointer = this.allocate(alignment, bytes.length);
+    } else {
+      const sizes = allocationSizes(value, this.encoding, bytes.length);
+      for (const [i, size] of sizes.entries())
+        pointer = this.allocate(alignment, size, pointer, sizes[i - 1]);
+    }
     this.bytes.set(bytes, pointer);
     return { pointer, length };
   }

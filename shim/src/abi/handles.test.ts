@@ -32,17 +32,14 @@ test('a handle finds its object until it is dropped, and disposes of it once', (
   assert.throws(() => handles.drop(handle, STREAM), traps(/^unknown stream handle/));
 });
 
-test('a stale handle stays unknown when its slot is used again, for many generations', () => {
+test('handles count from 1 across kinds, and the one that was freed last comes first', () => {
   const handles = table();
-  const seen = new Set<number>();
-  for (let generation = 0; generation < 256; generation++) {
-    const handle = handles.add({}, STREAM, 0);
-    assert.ok(handle > 0 && handle < 2 ** 28);
-    assert.ok(!seen.has(handle));
-    for (const stale of seen) assert.throws(() => handles.get(stale, STREAM), Trap);
-    seen.add(handle);
-    handles.drop(handle, STREAM);
-  }
+  const add = (kind: number): number => handles.add({}, kind, 0);
+  assert.deepEqual([STREAM, POLLABLE, STREAM, STREAM].map(add), [1, 2, 3, 4]);
+  handles.drop(3, STREAM);
+  handles.take(1, STREAM);
+  handles.release(2, POLLABLE);
+  assert.deepEqual([STREAM, POLLABLE, POLLABLE, STREAM].map(add), [2, 1, 3, 5]);
 });
 
 test('kinds are checked', () => {

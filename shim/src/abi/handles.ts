@@ -1,11 +1,6 @@
 import { Trap } from './errors.ts';
 
-/** Slots: the low bits of a handle. */
-const INDEX_BITS = 20;
-const INDEX_MASK = (1 << INDEX_BITS) - 1;
-
-/** Handles stay below 2^28, the limit of the canonical ABI. */
-const GENERATIONS = 1 << (28 - INDEX_BITS);
+const MAX_HANDLE = 2 ** 20 - 1;
 
 /** What a dropped object may offer. */
 interface Droppable {
@@ -13,28 +8,21 @@ interface Droppable {
 }
 
 /**
- * The handle table of one program: handles of all resource types share one space of small
- * integers. A handle's upper bits count how often its slot was used, so that a stale handle is
- * unknown rather than someone else's. Handle 0 is never given out.
+ * The handle table of one component instance, for all resource types. As in the canonical ABI, a
+ * handle is an index from 1 up, and the one that was freed last is used first.
  */
 export class HandleTable {
   readonly #kindNames: readonly string[];
-  readonly #generationMask: number;
   // Parallel arrays instead of an object per slot: lookups are two loads and a comparison.
   readonly #objects: (Droppable | undefined)[] = [undefined];
-  readonly #handles: number[] = [-1];
   readonly #kinds: number[] = [-1];
   readonly #parents: number[] = [0];
   readonly #children: number[] = [0];
   readonly #free: number[] = [];
 
-  /**
-   * @param kindNames - the WIT name of each resource kind, by its number.
-   * @param generations - a power of two. 1 makes a handle the index of its slot, as in the specification.
-   */
-  constructor(kindNames: readonly string[], generations = GENERATIONS) {
+  /** @param kindNames - the WIT name of each resource kind, by its number. */
+  constructor(kindNames: readonly string[]) {
     this.#kindNames = kindNames;
-    this.#generationMask = generations - 1;
   }
 
   /** How many handles are alive. */
@@ -50,28 +38,21 @@ export class HandleTable {
    * @param parent - the handle that must outlive this one, or 0.
    */
   add(object: object, kind: number, parent: number): number {
-    let index = this.#free.pop();
-    let handle: number;
-    if (index === undefined) {
-      index = this.#objects.length;
-      if (index > INDEX_MASK)
+    let handle = this.#free.pop();
+    if (handle === undefined) {
+      handle = this.#objects.length;
+      if (handle > MAX_HANDLE)
         throw new Trap('the program holds too many handles; close unused files and sockets');
-      handle = index;
       this.#objects.push(object);
-      this.#handles.push(handle);
       this.#kinds.push(kind);
-      this.#parents.push(parent & INDEX_MASK);
+      this.#parents.push(parent);
       this.#children.push(0);
     } else {
-      // A free slot keeps its last handle, negated, to know its generation.
-      const generation = ((-(this.#handles[index] ?? 0) >>> INDEX_BITS) + 1) & this.#generationMask;
-      handle = (generation << INDEX_BITS) | index;
-      this.#objects[index] = object;
-      this.#handles[index] = handle;
-      this.#kinds[index] = kind;
-      this.#parents[index] = parent & INDEX_MASK;
+      this.#objects[handle] = object;
+      this.#kinds[handle] = kind;
+      this.#parents[handle] = parent;
     }
-    if (parent !== 0) this.#adjustChildren(parent & INDEX_MASK, 1);
+    if (parent !== 0) this.#adjustChildren(parent, 1);
     return handle;
   }
 
@@ -81,9 +62,8 @@ export class HandleTable {
    * @throws Trap when the handle is not alive or of another kind.
    */
   get(handle: number, kind: number): object {
-    const index = handle & INDEX_MASK;
-    const object = this.#objects[index];
-    if (object === undefined || this.#handles[index] !== handle || this.#kinds[index] !== kind) {
+    const object = this.#objects[handle];
+    if (object === undefined || this.#kinds[handle] !== kind) {
       throw this.#wrongHandle(handle, kind);
     }
     return object;
@@ -106,9 +86,8 @@ export class HandleTable {
    */
   release(handle: number, kind: number): object {
     const object = this.get(handle, kind);
-    const index = handle & INDEX_MASK;
-    if (this.#children[index] !== 0) throw new Trap('resource has children');
-    this.#release(index, handle);
+    if (this.#children[handle] !== 0) throw new Trap('resource has children');
+    this.#release(handle);
     return object;
   }
 
@@ -120,14 +99,13 @@ export class HandleTable {
    */
   take(handle: number, kind: number): object {
     const object = this.get(handle, kind);
-    const index = handle & INDEX_MASK;
-    if (this.#children[index] !== 0) {
+    if (this.#children[handle] !== 0) {
       for (const [child, parent] of this.#parents.entries()) {
-        if (parent === index) this.#parents[child] = 0;
+        if (parent === handle) this.#parents[child] = 0;
       }
-      this.#children[index] = 0;
+      this.#children[handle] = 0;
     }
-    this.#release(index, handle);
+    this.#release(handle);
     return object;
   }
 
@@ -139,11 +117,10 @@ export class HandleTable {
   dropAll(): void {
     const errors: unknown[] = [];
     while (this.size > 0) {
-      for (let index = this.#objects.length - 1; index > 0; index--) {
-        const object = this.#objects[index];
-        const handle = this.#handles[index];
-        if (object === undefined || handle === undefined || this.#children[index] !== 0) continue;
-        this.#release(index, handle);
+      for (let handle = this.#objects.length - 1; handle > 0; handle--) {
+        const object = this.#objects[handle];
+        if (object === undefined || this.#children[handle] !== 0) continue;
+        this.#release(handle);
         try {
           object[Symbol.dispose]?.();
         } catch (error) {
@@ -154,25 +131,23 @@ export class HandleTable {
     if (errors.length > 0) throw new AggregateError(errors, 'resources were not disposed of');
   }
 
-  #release(index: number, handle: number): void {
-    const parent = this.#parents[index] ?? 0;
+  #release(handle: number): void {
+    const parent = this.#parents[handle] ?? 0;
     if (parent !== 0) this.#adjustChildren(parent, -1);
-    this.#objects[index] = undefined;
-    this.#handles[index] = -handle;
-    this.#free.push(index);
+    this.#objects[handle] = undefined;
+    this.#free.push(handle);
   }
 
-  #adjustChildren(index: number, by: number): void {
-    this.#children[index] = (this.#children[index] ?? 0) + by;
+  #adjustChildren(handle: number, by: number): void {
+    this.#children[handle] = (this.#children[handle] ?? 0) + by;
   }
 
   #wrongHandle(handle: number, kind: number): Trap {
-    const index = handle & INDEX_MASK;
     const wanted = this.#kindNames[kind] ?? 'resource';
-    if (this.#objects[index] === undefined || this.#handles[index] !== handle) {
+    if (this.#objects[handle] === undefined) {
       return new Trap(`unknown ${wanted} handle ${handle}`);
     }
-    const found = this.#kindNames[this.#kinds[index] ?? -1] ?? 'resource';
+    const found = this.#kindNames[this.#kinds[handle] ?? -1] ?? 'resource';
     return new Trap(`handle ${handle} is of kind ${found}, not ${wanted}`);
   }
 }

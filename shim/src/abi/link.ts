@@ -13,6 +13,7 @@ import {
   type ResourceType,
   type ValueType,
 } from './component-types.ts';
+import { refuseMemory64 } from './memory64.ts';
 import {
   checkDepth,
   outerType,
@@ -132,10 +133,13 @@ export interface Linked {
   readonly components: number;
   /** By component instance: the one that instantiates it. */
   readonly parents: readonly (number | undefined)[];
-  /** Whether it needs the asynchronous ABI. */
+  /** Whether it runs with the asynchronous ABI. */
   readonly isAsync: boolean;
   /** The functions that the component exports, by name, after {@link interfaceKey} and `#` if in one. */
   readonly exports: ReadonlyMap<string, LiftedFunction>;
+  /** The function that handles a request, or else `wasi:cli/run`. A library has neither. */
+  readonly run: LiftedFunction | undefined;
+  readonly isHandler: boolean;
   readonly own: OwnInterfaces;
 }
 
@@ -222,8 +226,25 @@ export function linkComponent(bytes: Uint8Array<ArrayBuffer>): Linked {
       }
     }
   }
-  const { instances, binaries, parents, isAsync } = linker;
-  return { instances, binaries, components: parents.length, parents, isAsync, exports, own };
+  const { instances, binaries, parents } = linker;
+  const handler =
+    exports.get(`wasi:http/handler${P3}#handle`) ??
+    exports.get('wasi:http/incoming-handler#handle');
+  // Rust's programs for 0.3 also export the `run` of 0.2, which only panics.
+  const run = handler ?? exports.get(`wasi:cli/run${P3}#run`) ?? exports.get('wasi:cli/run#run');
+  // A built-in may be called or not. So it gets the asynchronous run time, where all of them work,
+  // unless that cannot run the program: then sync-builtins.ts serves it.
+  const needsSync = run === undefined || own.imports.size > 0 || linker.hasKernelThreads;
+  const isAsync = linker.isAsync || (linker.builtins.length > 0 && !needsSync);
+  const imported = instances.flatMap((instance) =>
+    instance.module.imports.map(({ module, name }) => importOf(instance, module, name)),
+  );
+  refuseMemory64(binaries, [
+    ...imported.filter(({ kind }) => isAsync || kind !== 'builtin'),
+    ...(run === undefined ? own.exports.values() : [run]),
+  ]);
+  const [components, isHandler] = [parents.length, handler !== undefined];
+  return { instances, binaries, components, parents, isAsync, exports, run, isHandler, own };
 }
 
 /** Whether an import or export is between the program and its page, and none of backtab's business. */
@@ -251,8 +272,21 @@ class Linker {
   readonly binaries = new Map<ModuleOutline, Uint8Array<ArrayBuffer>>();
   readonly parents: (number | undefined)[] = [];
   readonly ownImports = new Map<string, FunctionType>();
+  readonly builtins: Builtin[] = [];
+  /** The instances that have the functions in which threads start. */
+  readonly threaded: ModuleInstance[] = [];
+  /** Whether a function or an interface is asynchronous. */
   isAsync = false;
   resources = 0;
+
+  /** Whether threads keep their stack pointer in a global, as those of `backtab cc` do. */
+  get hasKernelThreads(): boolean {
+    return this.threaded.some(
+      ({ module, component }) =>
+        module.exports.includes('__stack_pointer') &&
+        !this.builtins.some((each) => each.component === component && each.name === 'context.get'),
+    );
+  }
 }
 
 /** One instance of a component, as its definitions are read. */
@@ -326,7 +360,7 @@ class ComponentScope implements TypeScope {
       case section.import:
         return (reader) => this.#readImport(reader, given);
       case section.export:
-        return (reader) => this.#readExport(reader);
+        return (reader) => this.#readExport(reader, given === undefined);
       default:
         // Core types, which only matter to validation, and custom sections.
         return undefined;
@@ -446,6 +480,8 @@ class ComponentScope implements TypeScope {
         const instance = at(this.#instances, reader.unsigned(), 'instance');
         const name = reader.name();
         const definition = instance.get(name);
+        if (definition === undefined && sorts[sort] === 'instance')
+          throw new UnsupportedError('an interface inside an imported interface');
         if (definition === undefined) throw new RangeError(`an instance exports no ${name}`);
         this.#define(definition);
         break;
@@ -533,13 +569,13 @@ class ComponentScope implements TypeScope {
       case 0x26:
         this.#defineThreadFunction('index');
         break;
-      case 0x27:
+      case 0x27: {
         reader.unsigned(); // The type of the functions in which threads start is always the same.
-        this.#defineThreadFunction(
-          'new-indirect',
-          this.#coreItem(coreSort.table, reader.unsigned()),
-        );
+        const table = this.#coreItem(coreSort.table, reader.unsigned());
+        if (table.kind === 'export') this.#linker.threaded.push(table.instance);
+        this.#defineThreadFunction('new-indirect', table);
         break;
+      }
       case 0x28:
         this.#defineThreadFunction('resume-later');
         break;
@@ -551,9 +587,11 @@ class ComponentScope implements TypeScope {
           reader.byte() === 1,
         );
         break;
-      default:
-        this.#linker.isAsync = true;
-        this.#defineCore(coreSort.function, this.#readBuiltin(reader, kind));
+      default: {
+        const builtin = this.#readBuiltin(reader, kind);
+        this.#linker.builtins.push(builtin);
+        this.#defineCore(coreSort.function, builtin);
+      }
     }
   }
 
@@ -654,7 +692,7 @@ class ComponentScope implements TypeScope {
   }
 
   #readImport(reader: Reader, given: Instance | undefined): void {
-    const name = reader.externalName();
+    const name = reader.externalName({ withSuffix: given === undefined });
     const type = readExternalType(reader, this, name);
     const definition = given?.get(name);
     const isOwn = given === undefined && isOwnName(name);
@@ -685,8 +723,8 @@ class ComponentScope implements TypeScope {
     }
   }
 
-  #readExport(reader: Reader): void {
-    const name = reader.externalName();
+  #readExport(reader: Reader, isForHost: boolean): void {
+    const name = reader.externalName({ withSuffix: isForHost });
     const definition = this.#readReference(reader);
     if (reader.byte() === 0x01) readExternalType(reader, this, name);
     this.exports.set(name, definition);

@@ -17,6 +17,41 @@ export interface EncodedString {
   readonly length: number;
 }
 
+/** A string on its way between components, which remembers how the sender has stored it. */
+export interface SourcedString {
+  readonly text: string;
+  /** `tagged` is UTF-16 in `latin1+utf16`. */
+  readonly source: 'utf8' | 'utf16' | 'latin1' | 'tagged';
+  /** The number of code units there. */
+  readonly units: number;
+}
+
+/** @param length - as the canonical ABI has it, unsigned */
+export function sourceOf(encoding: StringEncoding, length: number): Omit<SourcedString, 'text'> {
+  if (encoding !== 'latin1+utf16') return { source: encoding, units: length };
+  if (length < UTF16_TAG) return { source: 'latin1', units: length };
+  return { source: 'tagged', units: length - UTF16_TAG };
+}
+
+/**
+ * The sizes for which the canonical ABI calls `realloc` while it transcodes: a guess, the worst case
+ * if the guess was too small, and the exact size. Each call's result can trap.
+ *
+ * @param size - of the string in the target's encoding, in bytes
+ */
+export function allocationSizes(
+  { text, source, units }: SourcedString,
+  target: StringEncoding,
+  size: number,
+): number[] {
+  const sizes = [
+    target === 'utf16' || (target !== 'utf8' && source === 'tagged') ? 2 * units : units,
+  ];
+  if (target === 'utf8' && size > units) sizes.push((source === 'latin1' ? 2 : 3) * units);
+  if (target === 'latin1+utf16' && source !== 'tagged' && !isLatin1(text)) sizes.push(2 * units);
+  return sizes.at(-1) === size ? sizes : [...sizes, size];
+}
+
 /** Encodes a string; halves of surrogate pairs become U+FFFD, as in UTF-8. */
 export function encodeString(encoding: StringEncoding, text: string): EncodedString {
   if (encoding === 'utf8') {

@@ -1,6 +1,6 @@
 /** Values and types agree with those of jco's own output. */
 import assert from 'node:assert/strict';
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { transpileBytes } from '@bytecodealliance/jco-transpile';
@@ -8,7 +8,7 @@ import { flatten } from '../../../shim/src/abi/canonical.ts';
 import { coreType } from '../../../shim/src/abi/component-call.ts';
 import { linkComponent } from '../../../shim/src/abi/link.ts';
 import { testSeeds } from '../../support/random.ts';
-import { root, run } from '../../support/sdk.ts';
+import { root, run, runOk } from '../../support/sdk.ts';
 import { roundsSetting } from '../../support/settings.ts';
 import { RandomTypes } from './random-types.ts';
 import { component, directory, libraryWit, start } from './support.ts';
@@ -168,3 +168,31 @@ test("Remote makes jco's declarations those of node.exports", async () => {
   const { status, stdout } = await run(process.execPath, tsc, { cwd: directory });
   assert.deepEqual([status, stdout], [0, '']);
 });
+
+for (const backend of ['qjs', 'starlingmonkey']) {
+  test(`a library of jco componentize runs, with the back end ${backend}`, async (t) => {
+    const wit = `package test:mine;
+      interface page { resource label { constructor(text: string); text: func() -> string; } }
+      interface api {
+        resource counter { constructor(start: u32); bump: func() -> u32; }
+        greet: func(name: string) -> string;
+      }
+      world w { import page; export api; }`;
+    const source = `import { Label } from 'test:mine/page';
+      class Counter { constructor(start) { this.count = start; } bump() { return ++this.count; } }
+      export const api = { Counter, greet: (name) => 'hej ' + new Label(name).text() };`;
+    writeFileSync(join(directory, 'script.wit'), wit);
+    writeFileSync(join(directory, 'script.js'), source);
+    const args = `componentize script.js --wit script.wit --backend ${backend} --out script.wasm`;
+    const jco = join(root, 'node_modules/.bin/jco');
+    await runOk(process.execPath, [jco, ...args.split(' ')], { cwd: directory });
+    function Label(name: string): object {
+      return { text: () => name.toUpperCase() };
+    }
+    const program = readFileSync(join(directory, 'script.wasm'));
+    const { api } = await start(t, { program, imports: { 'test:mine/page': { Label } } }).exports;
+    assert.equal(await api.greet('åsa'), 'hej ÅSA');
+    using counter = await new api.Counter(4);
+    assert.deepEqual([await counter.bump(), await counter.bump()], [5, 6]);
+  });
+}

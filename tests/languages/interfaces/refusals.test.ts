@@ -124,3 +124,47 @@ test("WASI 0.3 and WASI's resources are refused in a component's own interfaces"
     package wasi:io@0.2.0 { interface poll { resource pollable; } }`);
   await assert.rejects(start(t, { program: polling }).exports, /f has WASI's resource pollable/);
 });
+
+test('a 64-bit memory is refused before the start, if values pass through it', async (t) => {
+  const options = '(memory (core memory $i "memory")) (realloc (core func $i "realloc"))';
+  const withMemory64 = (definitions: string): Promise<Uint8Array> =>
+    parse(`(component
+      (core module $owner (memory (export "memory") i64 1))
+      (core module $m (import "" "memory" (memory i64 1))
+        (memory (export "small") 1) (export "memory" (memory 0))
+        (func (export "realloc") (param i64 i64 i64 i64) (result i64) unreachable)
+        (func (export "pointer") (param i64)) (func (export "list") (param i64 i64))
+        (func (export "result") (result i64) unreachable) (func (export "zero") (result i32) i32.const 0))
+      (core instance $owner (instantiate $owner))
+      (core instance $i (instantiate $m (with "" (instance $owner))))
+      (func (export "zero") (result u32) (canon lift (core func $i "zero") ${options}))
+      ${definitions})`);
+  const exporting = (type: string, core: string): string =>
+    `(func (export "f") ${type} (canon lift (core func $i "${core}") ${options}))`;
+  const importing = (from: string, name: string): string =>
+    `(import "${from}" (instance $host (export "${name}" (func (result (tuple u64 u64))))))
+    (core func $f (canon lower (func $host "${name}") (memory (core memory $owner "memory"))))
+    (core module $user (import "" "f" (func (param i64))))
+    (core instance (instantiate $user (with "" (instance (export "f" (func $f))))))`;
+  for (const definitions of [
+    exporting('(param "text" string)', 'list'),
+    exporting('(param "lists" (tuple (list u8)))', 'list'),
+    exporting(`(param "many" (tuple ${'u8 '.repeat(17)}))`, 'pointer'),
+    exporting('(result (tuple u8 u8))', 'result'),
+    importing('test:mine/page', 'pair'),
+    importing('wasi:random/insecure-seed@0.2.0', 'insecure-seed'),
+  ]) {
+    const node = start(t, { program: await withMemory64(definitions) });
+    await assert.rejects(
+      node.exports,
+      /uses a 64-bit memory \(wasm64\) to pass values/,
+      definitions,
+    );
+    assert.equal((await node.exited).status, 125);
+  }
+  const numbersOnly = await withMemory64(`
+    (func (param "text" string) (canon lift (core func $i "list") ${options}))
+    (func (export "text") (result string) (canon lift (core func $i "zero") (memory (core memory $i "small"))))`);
+  const { zero, text } = await start(t, { program: numbersOnly }).exports;
+  assert.deepEqual([await zero(), await text()], [0, '']);
+});

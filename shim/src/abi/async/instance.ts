@@ -1,11 +1,9 @@
-import { Trap } from '../errors.ts';
+import { changedBackpressure, leavingTrap } from '../builtin-rules.ts';
 import { Guest } from '../guest.ts';
 import { HandleTable } from '../handles.ts';
+import { SharedHandleTable } from '../shared-handles.ts';
 import type { Suspensions } from '../suspensions.ts';
-import { AsyncHandleTable } from './handle-table.ts';
 import type { Scheduler, Thread } from './scheduler.ts';
-
-const MAX_BACKPRESSURE = 2 ** 16 - 1;
 
 /** The numbers of the kinds of handles that are not resources. */
 export interface AsyncKinds {
@@ -17,7 +15,7 @@ export interface AsyncKinds {
 /** The run-time state of one component instance: its handles, its threads, and who may enter it. */
 export class Instance {
   readonly scheduler: Scheduler;
-  readonly handles: AsyncHandleTable;
+  readonly handles: SharedHandleTable;
   /** For the lowers of WASI 0.2. */
   readonly guest: Guest;
   readonly kinds: AsyncKinds;
@@ -25,7 +23,7 @@ export class Instance {
   mayLeave = true;
   /** How many calls wait to enter. New calls queue behind them. */
   waitingToEnter = 0;
-  readonly #threads = new HandleTable(['thread'], 1);
+  readonly #threads = new HandleTable(['thread']);
   #backpressure = 0;
   readonly #backpressureWaiters = new Set<Thread>();
   /** Code that is lifted synchronously or with a callback has one stack in memory, so it takes turns. */
@@ -40,7 +38,7 @@ export class Instance {
     kinds: AsyncKinds,
   ) {
     this.scheduler = scheduler;
-    this.handles = new AsyncHandleTable(kindNames);
+    this.handles = new SharedHandleTable(kindNames);
     this.guest = new Guest(this.handles, suspensions);
     this.kinds = kinds;
   }
@@ -84,10 +82,7 @@ export class Instance {
   }
 
   changeBackpressure(by: 1 | -1): void {
-    this.#backpressure += by;
-    if (this.#backpressure < 0 || this.#backpressure > MAX_BACKPRESSURE) {
-      throw new Trap(`the backpressure counter left the range from 0 to ${MAX_BACKPRESSURE}`);
-    }
+    this.#backpressure = changedBackpressure(this.#backpressure, by);
     if (this.#backpressure > 0) return;
     for (const thread of this.#backpressureWaiters) this.scheduler.wake(thread);
     this.#backpressureWaiters.clear();
@@ -123,9 +118,4 @@ export class Instance {
     this.#lockWaiters.delete(first);
     this.scheduler.wake(first);
   }
-}
-
-/** The trap for a call out of an instance that must not be left. */
-export function leavingTrap(): Trap {
-  return new Trap('an import was called during realloc or post-return');
 }

@@ -1,5 +1,6 @@
 /** One run of a component that uses the asynchronous ABI: its instances, tied together as it says. */
 import { timeSliceOf } from '../../host/time-slice.ts';
+import { leavingTrap } from '../builtin-rules.ts';
 import type { AsyncValues, CoreValue, Side, Value } from '../canonical.ts';
 import type { FunctionType, GuestResource, ResourceType } from '../component-types.ts';
 import {
@@ -29,7 +30,7 @@ import { ChannelEnd } from './channel-end.ts';
 import { CoreImports, slotAccessors, type CoreImport } from './core-imports.ts';
 import { HostCalls, type HostFunction } from './host-calls.ts';
 import { conversionOf } from './host-values.ts';
-import { Instance, leavingTrap } from './instance.ts';
+import { Instance } from './instance.ts';
 import { Scheduler } from './scheduler.ts';
 import { resourceName } from './signature.ts';
 import { lowerFunction } from './subtask.ts';
