@@ -1,8 +1,6 @@
 import { Trap } from './errors.ts';
 import { HandleTable } from './handles.ts';
 
-const NONE: readonly number[] = [];
-
 /** A handle that a component has for the time of a call. */
 export interface Loan {
   /** Whether the component has dropped it, as it must before the call returns. */
@@ -42,7 +40,6 @@ export class SharedHandleTable extends HandleTable {
   /** What was lent since this was last called: for the call that is about to begin. */
   takeLent(): readonly number[] {
     const lent = this.#lent;
-    if (lent.length === 0) return NONE;
     this.#lent = [];
     return lent;
   }

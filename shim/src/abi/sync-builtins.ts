@@ -112,7 +112,7 @@ export class SyncBuiltins {
   }
 
   /** A JavaScript function, because that fits an import of any type. */
-  #make({ name, slot }: Builtin): (value: number) => number | void {
+  #make({ name, slot }: Builtin): (value: number) => unknown {
     const refuse = (where: string): void =>
       this.#trapping(() => {
         throw new Trap(

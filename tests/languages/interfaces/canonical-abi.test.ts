@@ -19,7 +19,7 @@ test("a handle of the page's resource is used again, and cannot be lent and give
         (call $pass (i32.const 0) (i32.const 2) (local.get 1))))`,
   );
   let passes = 0;
-  const imports = { 'test:mine/page': { Thing: Object, pass: () => void passes++ } };
+  const imports = { 'test:mine/page': { Thing: Object, pass: () => passes++ } };
   const { make, pass } = await start(t, { program, imports }).exports;
   assert.deepEqual([await make(), await make(), await make()], [1, 2, 3]);
   await pass(1, 2);
