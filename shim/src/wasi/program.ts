@@ -190,13 +190,7 @@ export async function loadComponent(
     const instances = linked.instances.filter((instance) => !passed.isIdle(instance));
     return { ...linked, shims: passed, needed: instances };
   });
-  const { components, parents, isAsync, exports, binaries } = parts;
-  const handler =
-    exports.get(`wasi:http/handler${P3}#handle`) ??
-    exports.get('wasi:http/incoming-handler#handle');
-  // Rust's programs for 0.3 also export the `run` of 0.2, which only panics.
-  const run = handler ?? exports.get(`wasi:cli/run${P3}#run`) ?? exports.get('wasi:cli/run#run');
-  const isHandler = handler !== undefined;
+  const { components, parents, isAsync, exports, binaries, run, isHandler } = parts;
   // Nothing calls the other exports of a command.
   const own = run === undefined ? all : { ...all, exports: new Map(), resources: new Map() };
   if (run === undefined && own.exports.size === 0) {

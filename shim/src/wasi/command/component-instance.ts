@@ -21,6 +21,7 @@ import {
 } from '../../abi/link.ts';
 import { SharedHandleTable } from '../../abi/shared-handles.ts';
 import { ENDED, type Suspensions } from '../../abi/suspensions.ts';
+import { SyncBuiltins } from '../../abi/sync-builtins.ts';
 import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { endingProgram, MAIN, type SuspendingFunction } from '../../abi/thread-context.ts';
@@ -78,6 +79,8 @@ export class ComponentInstance {
   readonly #turns = new Turns();
   /** By component; none in a program without threads. */
   readonly #threads: readonly Threads[];
+  /** By component, if it imports asynchronous built-ins. */
+  readonly #builtins: readonly (SyncBuiltins | undefined)[];
   /** What threads call the calls between components. */
   readonly #callNames: ReadonlyMap<ComponentCall, string>;
   /** What lets a library's kernels write back their mappings, and take their signals. */
@@ -86,11 +89,10 @@ export class ComponentInstance {
   constructor(program: ComponentProgram, host: ComponentHost) {
     this.#program = program;
     this.#host = host;
-    this.#core = new CoreInstances(
-      program,
-      host.suspensions,
-      (component, realloc) => this.#threads[component]?.borrowing(realloc) ?? realloc,
-    );
+    this.#core = new CoreInstances(program, host.suspensions, (component, plain) => {
+      const realloc = this.#builtins[component]?.asRealloc(plain) ?? plain;
+      return this.#threads[component]?.borrowing(realloc) ?? realloc;
+    });
     const imports = program.instances.flatMap((instance) =>
       instance.module.imports.map(({ module, name }) => this.#imported(instance, module, name)),
     );
@@ -99,6 +101,11 @@ export class ComponentInstance {
     this.guests = Array.from(
       { length: program.components },
       () => new Guest(new Table(resourceKinds), host.suspensions),
+    );
+    this.#builtins = this.guests.map((guest, component) =>
+      imports.some((each) => each.kind === 'builtin' && each.component === component)
+        ? new SyncBuiltins(guest, component, program.instances)
+        : undefined,
     );
     // First of all, because a memory serves all functions whose options fit together.
     for (const definition of imports) {
@@ -141,7 +148,9 @@ export class ComponentInstance {
   async instantiate(): Promise<void> {
     for (const instance of this.#program.instances) {
       await this.#initializers.pop()?.();
-      const instantiated = await this.#core.instantiate(instance, this.#importsOf(instance));
+      const values = this.#importsOf(instance);
+      this.#builtins[instance.component]?.complete(instance, this.#program.shims, values);
+      const instantiated = await this.#core.instantiate(instance, values);
       this.#bindThreads(instance, instantiated.exports);
       this.#guest(instance.component).chain.attach(instantiated.exports);
       attachBacktraces(instantiated);
@@ -196,7 +205,8 @@ export class ComponentInstance {
   } {
     const enter = (fn: CoreDefinition): WaitingFunction =>
       this.#whenWaiting(this.#core.function(fn), component);
-    const postReturn = options.postReturn && enter(options.postReturn);
+    const postReturn =
+      options.postReturn && this.#asPostReturn(enter(options.postReturn), component);
     return { side: this.#side(component, options), call: enter(core), postReturn };
   }
 
@@ -227,6 +237,7 @@ export class ComponentInstance {
     const values = instance.module.imports.map(({ module, name }, index) => {
       const definition = this.#imported(instance, module, name);
       if (definition.kind === 'export') return this.#core.value(definition);
+      if (definition.kind === 'builtin') return undefined;
       const ofThreads = this.#threadFunction(definition);
       if (ofThreads !== undefined) return ofThreads;
       if (definition.kind === 'call') {
@@ -273,7 +284,7 @@ export class ComponentInstance {
   }
 
   #lower(
-    definition: Exclude<CoreDefinition, { kind: 'export' | 'call' }>,
+    definition: Exclude<CoreDefinition, { kind: 'export' | 'call' | 'builtin' }>,
     importName: string,
   ): [label: string, lower: Lower] {
     const { page } = this.#host;
@@ -290,7 +301,6 @@ export class ComponentInstance {
       );
     }
     const { component } = definition;
-    if (definition.kind === 'builtin') throw new Error(`${definition.name} needs the layer p3`);
     if (definition.kind === 'thread') {
       const lower = this.#threads[component]?.lowers.get(definition.name);
       if (lower !== undefined) return [`thread.${definition.name}`, lower];
@@ -396,7 +406,10 @@ export class ComponentInstance {
       const postReturn =
         callee.options.postReturn &&
         suspensions.guarded(
-          this.#core.function(callee.options.postReturn) as (...results: CoreValue[]) => void,
+          this.#asPostReturn(
+            this.#core.function(callee.options.postReturn) as (...results: CoreValue[]) => void,
+            callee.component,
+          ),
         );
       return makeComponentCall(
         callee.type,
@@ -407,6 +420,7 @@ export class ComponentInstance {
           postReturn:
             (postReturn && this.#threads[callee.component]?.borrowing(postReturn)) ?? postReturn,
         },
+        () => this.#guest(component).hasThreads,
       );
     };
     const run = async (args: CoreValue[], resume: (result: unknown) => void): Promise<void> => {
@@ -453,9 +467,14 @@ export class ComponentInstance {
     if (waiting === undefined) {
       waiting = this.#host.suspensions.promising(fn);
       waiting = this.#threads[component]?.entrance(waiting) ?? waiting;
+      waiting = this.#builtins[component]?.asTask(waiting) ?? waiting;
       this.#waiting.set(fn, waiting);
     }
     return waiting;
+  }
+
+  #asPostReturn<Result>(fn: (...args: CoreValue[]) => Result, component: number): typeof fn {
+    return this.#builtins[component]?.asPostReturn(fn) ?? fn;
   }
 
   #guest(component: number): Guest {

@@ -49,7 +49,10 @@ export function lowerImport(
   const begin = (...args: CoreValue[]): number => {
     side.memory.renew();
     // cast: a record's value is the list of its fields.
-    return guest.waitFor(call(liftPassed(side, record, args, MAX_FLAT_PARAMS) as Value[]));
+    const values = liftPassed(side, record, args, MAX_FLAT_PARAMS) as Value[];
+    // Only another thread could drop a handle from here on, and the page hears of that after the call.
+    side.handles.endLending(side.handles.takeLent());
+    return guest.waitFor(call(values));
   };
   const end = (...args: unknown[]): number => {
     // casts: a trampoline passes the core arguments, and then the call.
