@@ -6,6 +6,7 @@
  */
 export { spawn, type ExitStatus, type Node } from './page/spawn.ts';
 export { ComponentError, type Remote } from './page/remote.ts';
+export type { Imports } from './page/import-types.ts';
 export type { BinaryData } from './bytes.ts';
 export { browserProblem } from './abi/browser-problem.ts';
 export { DEFAULT_NETWORK } from './common/description.ts';

@@ -7,6 +7,8 @@ export const typedArrays: Readonly<Record<string, TypedArrayClass | undefined>> 
 
 /** The constructor of a typed array. */
 export interface TypedArrayClass {
-  new (source: ArrayBuffer | number): ArrayBufferView<ArrayBuffer> & Record<number, unknown>;
+  new (
+    source: ArrayBuffer | ArrayLike<number> | number,
+  ): ArrayBufferView<ArrayBuffer> & Record<number, unknown>;
   readonly name: string;
 }

@@ -11,6 +11,7 @@ import type { Clock } from '../host/clock.ts';
 import { messageOf } from '../thrown.ts';
 import { fulfil, makeExports } from './exports.ts';
 import { findImports, MissingMethod, titleOf, type Import } from './imports.ts';
+import { payloadText } from './payload-text.ts';
 import { Outgoing, Resources } from './resources.ts';
 import { StallWatch, type Watched } from './stall-watch.ts';
 import { fromScript, memberOf, Mismatch, toScript } from './values.ts';
@@ -109,7 +110,8 @@ export class Calls {
       fulfil(pending.resolve, val);
       return;
     }
-    const message = `${pending.title} has returned an error; see error.payload`;
+    const text = payloadText(val);
+    const message = `${pending.title} has returned an error${text === undefined ? '; see error.payload' : `: ${text}`}`;
     pending.reject(new this.#runtime.ComponentError(val, message));
   }
 

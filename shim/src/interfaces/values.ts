@@ -1,13 +1,14 @@
 /** Converts between the values of the canonical ABI and those of JavaScript, in jco's conventions. */
 import { classOf } from '../bytes.ts';
 import type { Value } from '../abi/canonical.ts';
-import { typedArrays, type TypedArrayClass } from '../abi/typed-arrays.ts';
+import { typedArrays } from '../abi/typed-arrays.ts';
 import {
   offerBuffer,
   type HandleType,
   type ScriptType,
   type VariantType,
 } from '../wasi/interfaces/calls.ts';
+import { copyNumbers, ranges } from './number-lists.ts';
 
 /** A value that does not have its type. */
 export class Mismatch {
@@ -32,8 +33,6 @@ export interface Sender {
 export interface Receiver {
   objectOf(type: HandleType, handle: number): unknown;
 }
-
-/** Not `instanceof`, because test runners have their own classes. */
 
 function describe(value: unknown): string {
   if (typeof value === 'string')
@@ -166,17 +165,6 @@ function requireObject(value: unknown): asserts value is object {
     throw new Mismatch('an object', value);
 }
 
-const ranges = {
-  u8: [0, 255],
-  s8: [-128, 127],
-  u16: [0, 65_535],
-  s16: [-32_768, 32_767],
-  u32: [0, 2 ** 32 - 1],
-  s32: [-(2 ** 31), 2 ** 31 - 1],
-  u64: [0n, 2n ** 64n - 1n],
-  s64: [-(2n ** 63n), 2n ** 63n - 1n],
-} as const;
-
 function integerOf(kind: keyof typeof ranges, value: unknown): number | bigint {
   const [lowest, highest] = ranges[kind];
   const isWhole = typeof value === 'bigint' || Number.isSafeInteger(value);
@@ -203,13 +191,16 @@ function flagsOf(keys: readonly string[], value: unknown): number {
 
 function listOf(element: ScriptType, value: unknown, to: Sender): Value {
   const Typed = typedArrays[element.kind];
-  const copy = Typed && copyOf(Typed, value);
+  const copy = Typed && copyNumbers(element.kind, Typed, value);
   if (copy !== undefined) {
     offerBuffer(copy, to.transfer);
     return copy;
   }
-  if (!Array.isArray(value) && !(ArrayBuffer.isView(value) && 'length' in value))
-    throw new Mismatch(Typed ? `an array or a ${Typed.name}` : 'an array', value);
+  if (!Array.isArray(value) && !(ArrayBuffer.isView(value) && 'length' in value)) {
+    if (isPair(element) && isMap(value)) return listOf(element, [...value], to);
+    const other = isPair(element) ? 'Map' : Typed?.name;
+    throw new Mismatch(other === undefined ? 'an array' : `an array or a ${other}`, value);
+  }
   // cast: it is an array or a typed array.
   const items = value as ArrayLike<unknown>;
   if (Typed === undefined) return Array.from(items, (item, i) => partOf(element, item, i, to));
@@ -219,17 +210,12 @@ function listOf(element: ScriptType, value: unknown, to: Sender): Value {
   return list;
 }
 
-/** Copies a list that needs no conversion. The caller keeps its own, and a view would bring its whole buffer. */
-function copyOf(Typed: TypedArrayClass, value: unknown): ArrayBufferView<ArrayBuffer> | undefined {
-  const tag = classOf(value);
-  const isBytes = Typed === Uint8Array && (tag === 'ArrayBuffer' || tag === 'DataView');
-  if (tag !== Typed.name && !isBytes) return undefined;
-  const bytes = ArrayBuffer.isView(value)
-    ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
-    : // cast: its tag says so.
-      new Uint8Array(value as ArrayBuffer);
-  return new Typed(bytes.slice().buffer);
-}
+/** A `map` is a list of pairs in the canonical ABI. */
+const isPair = (type: ScriptType): boolean => type.kind === 'tuple' && type.fields.length === 2;
+
+/** Also a Map of another realm. */
+const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> =>
+  value instanceof Map || (classOf(value) === 'Map' && Symbol.iterator in Object(value));
 
 function variantOf({ kind, tags, cases }: VariantType, value: unknown, to: Sender): Value {
   if (kind === 'nullable') {

@@ -1,6 +1,7 @@
 /** What JavaScript sees of a component's exports. */
+import { payloadText } from '../interfaces/payload-text.ts';
 
-/** What a call rejects with if its function returns the `err` of a WIT `result`. */
+/** What a call rejects with if its function returns the `err` of a WIT `result`. Its message shows the payload. */
 export class ComponentError extends Error {
   /** Always `ComponentError`. */
   override readonly name = 'ComponentError';
@@ -9,14 +10,19 @@ export class ComponentError extends Error {
 
   /** An import can throw one to return an `err` with this payload. */
   constructor(payload: unknown, message?: string) {
-    super(typeof payload === 'string' ? payload : (message ?? 'see error.payload'));
+    super(
+      typeof payload === 'string'
+        ? payload
+        : (message ?? payloadText(payload) ?? 'see error.payload'),
+    );
     this.payload = payload;
   }
 }
 
 /**
  * Turns the types that `jco types` declares for a world into those of `node.exports`: functions, methods and
- * constructors return promises, and the component's resources are disposable.
+ * constructors return promises, and the component's resources are disposable. A `map` that you pass is a `Map` or an
+ * array of pairs, and one that you receive is an array of pairs.
  *
  * @typeParam World - The type of the declared module, or of a part of it such as a class.
  * @typeParam Own - The instances of the component's classes.
@@ -24,9 +30,9 @@ export class ComponentError extends Error {
 export type Remote<World, Own = Instances<World>> = unknown extends World
   ? Untyped
   : World extends (...args: infer Args) => infer Result
-    ? (...args: Arguments<Args, Own>) => Promise<Passed<Result, Own>>
+    ? (...args: Parts<Args, Own, 'sent'>) => Promise<Passed<Result, Own, 'received'>>
     : World extends new (...args: infer Args) => infer Instance
-      ? (new (...args: Arguments<Args, Own>) => Promise<Passed<Instance, Own>>) &
+      ? (new (...args: Parts<Args, Own, 'sent'>) => Promise<Passed<Instance, Own, 'received'>>) &
           Members<World, Own>
       : Members<World, Own>;
 
@@ -39,8 +45,13 @@ type Disposing = SymbolConstructor extends { readonly dispose: infer Key extends
   ? Record<Key, () => void>
   : unknown;
 
-/** A list of parameters. */
-type Arguments<Args extends unknown[], Own> = { [Index in keyof Args]: Passed<Args[Index], Own> };
+/** Whether JavaScript sends a value to the component, or receives it. */
+type Direction = 'sent' | 'received';
+
+/** The items of a list, or the members of an object. */
+export type Parts<Whole, Own, Way extends Direction> = {
+  [Key in keyof Whole]: Passed<Whole[Key], Own, Way>;
+};
 
 /** The members of an interface or class. `_util` is a part of jco's own runtime. */
 type Members<Owner, Own> = {
@@ -57,17 +68,45 @@ type Instances<Part> = Part extends (...args: never) => unknown
 /** `true` is in it if a type is one of these. */
 type IsOneOf<Type, Types> = Types extends Type ? ([Type] extends [Types] ? true : never) : never;
 
-/** An argument or a result. The page's own objects may have `async` methods. */
-type Passed<Type, Own> = Type extends
-  | string
-  | number
-  | bigint
-  | boolean
-  | ReturnType<() => void>
-  | ArrayBufferView
-  ? Type
-  : Type extends (...args: infer Args) => infer Result
-    ? (...args: Args) => Result | Promise<Result>
-    : true extends IsOneOf<Type, Own>
-      ? Members<Type, Own> & Disposing
-      : { [Key in keyof Type]: Passed<Type[Key], Own> };
+/** The values without parts. */
+type Plain = string | number | bigint | boolean | ReturnType<() => void> | ArrayBufferView;
+
+/** An argument or a result. */
+export type Passed<Type, Own, Way extends Direction> = Type extends Plain
+  ? Type | ([Type, Way] extends [Uint8Array, 'sent'] ? Uint8ClampedArray : never)
+  : Type extends ReadonlyMap<infer Key, infer Item>
+    ? Way extends 'sent'
+      ? | ReadonlyMap<Key, Passed<Item, Own, Way>>
+        | readonly (readonly [Key, Passed<Item, Own, Way>])[]
+      : [Key, Passed<Item, Own, Way>][]
+    : Type extends (...args: infer Args) => infer Result
+      ? PageFunction<Parts<Args, Own, 'received'>, Passed<Result, Own, 'sent'>, HasObject<Args>>
+      : true extends IsOneOf<Type, Own>
+        ? Members<Type, Own> & Disposing
+        : { [Key in keyof Type]: Passed<Type[Key], Own, Way> };
+
+/** A function that the component calls. It may be `async`, and may return anything if WIT gives it no result. */
+type PageFunction<Args extends unknown[], Result, TakesObject> = [Result] extends [
+  ReturnType<() => void>,
+]
+  ? Signature<Args, void, TakesObject> | Signature<Args, Promise<void>, TakesObject>
+  : Signature<Args, Result | Promise<Result>, TakesObject>;
+
+/**
+ * The page gets its own objects back, so a parameter may name a class with more members than WIT declares.
+ * TypeScript allows that only for a method.
+ */
+type Signature<Args extends unknown[], Result, TakesObject> = true extends TakesObject
+  ? { method(...args: Args): Result }['method']
+  : (...args: Args) => Result;
+
+/** `true` is in it if a value contains a resource's object, which has methods or no members. */
+type HasObject<Type> = Type extends Plain
+  ? never
+  : Type extends readonly (infer Item)[]
+    ? HasObject<Item>
+    : Type extends ReadonlyMap<unknown, infer Item>
+      ? HasObject<Item>
+      : [keyof Type] extends [never]
+        ? true
+        : HasObject<Type[keyof Type]>;

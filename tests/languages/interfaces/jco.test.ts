@@ -4,14 +4,11 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { transpileBytes } from '@bytecodealliance/jco-transpile';
-import { flatten } from '../../../shim/src/abi/canonical.ts';
-import { coreType } from '../../../shim/src/abi/component-call.ts';
-import { linkComponent } from '../../../shim/src/abi/link.ts';
 import { testSeeds } from '../../support/random.ts';
 import { root, run } from '../../support/sdk.ts';
 import { roundsSetting } from '../../support/settings.ts';
 import { RandomTypes } from './random-types.ts';
-import { component, directory, libraryWit, start } from './support.ts';
+import { component, directory, echoing, libraryWit, start } from './support.ts';
 
 async function transpile(program: Uint8Array, name: string): Promise<Record<string, Uint8Array>> {
   const { files } = await transpileBytes(program, { name, instantiation: 'sync' });
@@ -23,58 +20,6 @@ async function transpile(program: Uint8Array, name: string): Promise<Record<stri
 }
 
 writeFileSync(join(directory, 'package.json'), '{ "type": "module" }');
-
-/**
- * Each export `pass` hands its core arguments to the import of that name, and returns the result. `put` keeps a
- * list and `get` returns it, so that one host can read what the other has written into `memory`.
- */
-async function echoing(definitions: string[], signatures: string[][]): Promise<Uint8Array> {
-  const each = (line: (i: number, types: string[]) => string): string =>
-    signatures.map((types, i) => line(i, types)).join('\n');
-  const passes = each((i, [result, ...params]) => {
-    return `pass${i}: func(${params.map((type, n) => `p${n}: ${type}`).join()}) -> ${result};`;
-  });
-  const lists = each(
-    (i, [type]) => `put${i}: func(v: list<${type}>); get${i}: func() -> list<${type}>;`,
-  );
-  const wit = `package test:mine;
-    interface page { ${definitions.join('\n')} ${passes} }
-    interface api { ${definitions.join('\n')} ${passes} ${lists}
-      memory: func() -> list<u8>; load: func(bytes: list<u8>); }
-    world w { import page; export api; }`;
-  const { imports } = linkComponent(new Uint8Array(await component(wit))).own;
-  const typeOf = (i: number) => imports.get(`test:mine/page#pass${i}`) ?? assert.fail();
-  const declarations = each((i) => {
-    const { params, results } = coreType(typeOf(i));
-    return `(import "test:mine/page" "pass${i}" (func $pass${i} (param ${params.join(' ')}) (result ${results.join(' ')})))`;
-  });
-  const functions = each((i) => {
-    const { params: all, results } = coreType(typeOf(i));
-    const isInMemory = flatten(typeOf(i).result ?? assert.fail()).length > 1;
-    const params = isInMemory ? all.slice(0, -1) : all;
-    const area = isInMemory ? 'i32.const 64' : '';
-    return `(func (export "test:mine/api#pass${i}") (param ${params.join(' ')}) (result ${results[0] ?? 'i32'})
-        ${params.map((_, n) => `local.get ${n}`).join(' ')} ${area} call $pass${i} ${area})
-      (export "test:mine/api#put${i}" (func $put)) (export "test:mine/api#get${i}" (func $get))`;
-  });
-  return component(
-    wit,
-    `(module ${declarations} (memory (export "memory") 512)
-      (global $top (mut i32) (i32.const 8192))
-      (func (export "cabi_realloc") (param $old i32) (param $had i32) (param i32) (param $size i32) (result i32)
-        (memory.copy (global.get $top) (local.get $old) (local.get $had))
-        (global.get $top)
-        (global.set $top (i32.and (i32.add (global.get $top) (i32.add (local.get $size) (i32.const 7))) (i32.const -8))))
-      (func $put (param i32 i32) (i32.store (i32.const 8) (local.get 0)) (i32.store (i32.const 12) (local.get 1)))
-      (func $get (result i32) i32.const 8)
-      (func (export "test:mine/api#memory") (result i32)
-        (i32.store (i32.const 16) (i32.const 0)) (i32.store (i32.const 20) (global.get $top))
-        (global.set $top (i32.const 8192)) i32.const 16)
-      (func (export "test:mine/api#load") (param i32 i32)
-        (memory.copy (i32.const 0) (local.get 0) (local.get 1)) (global.set $top (i32.const 8192)))
-      ${functions})`,
-  );
-}
 
 /** A result at the top is returned or thrown. */
 async function outcomeOf(call: () => unknown): Promise<unknown> {
