@@ -509,6 +509,12 @@ const browser = [
     'background',
     { ...durability, env: wholeChromium },
     long('tests/durability/soak/*', `shim/src/host ${NET}`),
+    release('tests/durability/soak/hidden-cluster', 'shim/src/{host,interfaces}', {
+      needs,
+      setup: ['rust'],
+      cores: 0.5,
+      seconds: 500,
+    }),
   ),
 ];
 
