@@ -53,6 +53,7 @@ declare global {
 const guide = blocksOf(join(root, 'docs/guide/interfaces.md'));
 const recipe = guide.find(({ file }) => file === 'keep-ticking.js')?.text ?? assert.fail();
 
+/** Resolves to the component in base64. */
 async function buildElector(directory: string): Promise<string> {
   useCompiler('rust');
   const output = join(directory, 'elector.wasm');
@@ -61,16 +62,18 @@ async function buildElector(directory: string): Promise<string> {
   await runOk('rustc', [...options.split(' '), world, 'elector.rs', '-o', output], {
     cwd: import.meta.dirname,
   });
-  return `data:application/wasm;base64,${readFileSync(output, 'base64')}`;
+  return readFileSync(output, 'base64');
 }
 
-async function startMember(tab: Page, program: string, id: number): Promise<void> {
+async function startMember(tab: Page, base64: string, id: number): Promise<void> {
   await tab.evaluate(
-    async (url, source, options, ms) => {
+    async (url, source, encoded, place, ms) => {
       const { spawn } = (await import(url)) as typeof backtab;
       const { keepTicking } = (await import(
         `data:text/javascript,${encodeURIComponent(source)}`
       )) as Recipe;
+      const program = Uint8Array.from(atob(encoded), (byte) => byte.charCodeAt(0));
+      const options = { ...place, program };
       const nodes = {
         guide: spawn<Elector>({ ...options, network: 'guide' }),
         control: spawn<Elector>({ ...options, network: 'control' }),
@@ -93,7 +96,8 @@ async function startMember(tab: Page, program: string, id: number): Promise<void
     },
     '/shim/dist/index.js',
     recipe,
-    { program, name: `node-${id}`, env: { ID: `${id}` } },
+    base64,
+    { name: `node-${id}`, env: { ID: `${id}` } },
     TICK_MS,
   );
 }
