@@ -19,6 +19,14 @@ const REPLACEABLE_OPTIONS = [
   /(?<!ServerOptions)\.(shared|signal) changes from any to /,
 ];
 
+/**
+ * The comparison pairs the branches of conditional types by position, so it cannot follow `Remote`, which
+ * has gained a branch. tests/languages/interfaces/types.test.ts compiles programs against it instead.
+ */
+const CONDITIONAL_TYPES = /^backtab(\/node)?: (Remote\(|Passed\.)/;
+
+const EXEMPT = [...REPLACEABLE_OPTIONS, CONDITIONAL_TYPES];
+
 const directory = mkdtempSync(join(tmpdir(), 'backtab-types-'));
 after(() => rmSync(directory, { recursive: true }));
 symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
@@ -38,7 +46,7 @@ for (const [version, entryPoints] of released) {
     assert.ok(entryPoints.has('backtab/server') && entryPoints.has('@backtab/redis'));
     const breaks = compiler.between(entryPoints, current);
     assert.deepEqual(
-      breaks.filter((each) => !REPLACEABLE_OPTIONS.some((form) => form.test(each))),
+      breaks.filter((each) => !EXEMPT.some((form) => form.test(each))),
       [],
     );
   });
