@@ -57,10 +57,10 @@ endef
 $(eval $(call remember,libc,$(libc_sources)))
 $(eval $(call remember,kernel,$(kernel_sources)))
 $(eval $(call remember,headers,$(headers)))
-$(shell mkdir -p libc kernel $(out)/gate $(out)/glibc $(out)/reactor $(out)/shared $(out)/simd)
+$(shell mkdir -p libc kernel $(out)/gate $(out)/imports/gate $(out)/glibc $(out)/reactor $(out)/shared $(out)/simd)
 
 runtime: headers.copied $(addprefix $(out)/,libc.a simd/libc.a glibc/libc.a libkernel.a libmissing.a libwasi.a \
-    gate/libkernel.a shared/libkernel.a libprocesses.a libsimulation.a processes_type.o \
+    gate/libkernel.a imports/gate/libkernel.a shared/libkernel.a libprocesses.a libsimulation.a processes_type.o \
     crt1.o exit.o plain_exit.o terminate.o command_type.o mark.bc glibc_mark.bc glibc_mark.o \
     reactor/crt1.o reactor.o reactor_main.o)
 
@@ -127,6 +127,10 @@ $(out)/shared/libkernel.a: $(shared_objects) kernel.list
 $(out)/gate/libkernel.a: $(gate_objects) stubs.o kernel.list
 	$(archive)
 
+# For a command with imports of its own. The rewriter knows stubs by the end of this path.
+$(out)/imports/gate/libkernel.a: $(filter kernel/gate.processes.%,$(kernel_objects)) import_stubs.o kernel.list
+	$(archive)
+
 # The lists of calls.
 calls.checked: $(filter-out $(entry_object),$(kernel_objects)) kernel.list
 	$(call names_of_calls,$(linked_objects)) >linked.calls
@@ -138,6 +142,10 @@ calls.checked: $(filter-out $(entry_object),$(kernel_objects)) kernel.list
 $(entry_object): calls.checked
 
 stubs.o: sdk/runtime/stubs.cc calls.checked sdk/kernel/gate/forward.h
+	$(clang) $(kernel_flags) -c $< -o $@
+
+import_stubs.o: sdk/runtime/import_stubs.cc calls.checked sdk/kernel/gate/forward.h
+	sed 's/.*/CALL(&)/' linked.calls | grep -vxFf - shared_calls.def >process_calls.def
 	$(clang) $(kernel_flags) -c $< -o $@
 
 # The driver looks for these two in the linker's map: the calls that no kernel has, and those that

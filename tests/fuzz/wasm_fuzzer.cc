@@ -180,7 +180,7 @@ std::string MutatedInput(std::string_view input, unsigned seed) {
 }
 
 void FuzzLinkedModule(std::string_view module, std::uint8_t options) {
-  HasImports(module);
+  ImportsOf(module);
   if (const std::optional<std::string> interface = InterfaceOf(module)) {
     std::string component("\0asm\x0d\0\1\0\1", 9);
     AppendText(component, *interface);

@@ -4,3 +4,4 @@ export type { Block, BlockIndex } from '../disk/archive/blocks.ts';
 export { entriesOf, listArchive } from '../disk/archive/list-archive.ts';
 export { decodeSnapshot } from '../server/snapshot-file.ts';
 export { mainModuleOf, type ModulePlace } from '../wasi/processes/image.ts';
+export { examineProgram, ProgramError } from '../wasi/program.ts';

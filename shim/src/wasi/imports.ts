@@ -1,4 +1,5 @@
 /** The import modules of preview 1, and what to tell the owner of a program that imports anything else. */
+import type { CoreImport } from '../abi/component.ts';
 
 /** The module that preview 1 programs import from. */
 export const PREVIEW_1 = 'wasi_snapshot_preview1';
@@ -48,20 +49,14 @@ export function explainImport(module: string, name: string): string {
   return `the program imports ${imported}, ${remedy}`;
 }
 
-/**
- * Explains why a core module cannot run, by the most telling of the imports that no version of WASI has.
- *
- * @returns undefined if there are none.
- */
-export function explainImports(
-  imports: readonly { readonly module: string; readonly name: string }[],
-): string | undefined {
-  const foreign = imports.filter(
-    ({ module }) => !isPreview1(module) && !module.startsWith('wasi:'),
-  );
-  const telling = remedies
+/** The imports of a core module that no version of WASI has. */
+export function foreignImports(imports: readonly CoreImport[]): CoreImport[] {
+  return imports.filter(({ module }) => !isPreview1(module) && !module.startsWith('wasi:'));
+}
+
+/** The import that best tells which other toolchain or host a core module was built for, if any does. */
+export function tellingImport(foreign: readonly CoreImport[]): CoreImport | undefined {
+  return remedies
     .map(([pattern]) => foreign.find(({ module, name }) => pattern.test(`${module}.${name}`)))
     .find((found) => found !== undefined);
-  const named = telling ?? foreign[0];
-  return named && explainImport(named.module, named.name);
 }

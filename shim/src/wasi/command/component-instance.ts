@@ -30,6 +30,8 @@ import { valueType } from '../../abi/wasm-encoder.ts';
 import { resourceKinds } from '../../generated/lowers.ts';
 import { attachHoles } from '../filesystem/holes.ts';
 import { PREVIEW_1, PROC_EXIT } from '../imports.ts';
+import type { InstanceImports } from '../processes/image.ts';
+import type { ImportKernel, OwnImports } from '../processes/own-imports.ts';
 import { ProgramError, type ComponentProgram } from '../program.ts';
 
 /** What a component's instances get from the run that they are part of. */
@@ -54,6 +56,8 @@ export interface ComponentHost {
 export interface Page {
   lowerImport(name: string, type: FunctionType, side: Side, guest: Guest): Lower;
   lowerDrop(resource: HostResource, side: Side, guest: Guest): Lower;
+  /** Returns what makes the imports of each instance of a program with processes. */
+  serveProcesses(imports: OwnImports, kernel: ImportKernel): () => InstanceImports;
   /** Calls a library's exports for the page, until one throws. */
   serve(component: ComponentInstance): Promise<never>;
 }

@@ -227,6 +227,7 @@ class Run {
       world: this.#parts,
       extensionFor: async (program) => await this.#options.extensionFor?.(program),
       runNative: this.#options.runNative,
+      page: this.#options.page,
       threads: () => this.#component?.threads,
       setCaught: (signals) => this.#outside?.setCaught(signals),
       endWithTrap: (report) => this.#end(async () => ({ kind: 'trap', ...(await report) })),

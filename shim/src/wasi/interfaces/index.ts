@@ -20,9 +20,12 @@ import {
 } from './calls.ts';
 import type { Clock } from '../../host/clock.ts';
 import type { ComponentInstance, Page } from '../command/component-instance.ts';
+import type { InstanceImports } from '../processes/image.ts';
+import type { ImportKernel, OwnImports } from '../processes/own-imports.ts';
 import { ProgramError, type ComponentProgram } from '../program.ts';
 import { describeInterfaces } from './description.ts';
 import { lowerDrop, lowerImport } from './imports.ts';
+import { ProcessImports } from './process-imports.ts';
 
 /** The worker's messages to and from its page. */
 export interface PageChannel {
@@ -109,13 +112,26 @@ class PageLink implements Page {
   }
 
   lowerImport(name: string, type: FunctionType, side: Side, guest: Guest): Lower {
+    return lowerImport(type, this.#withTypedArrays(side), guest, this.#callerOf(name));
+  }
+
+  #callerOf(name: string): (args: readonly Value[]) => Promise<Value | undefined> {
     const index = [...this.#own.imports.keys()].indexOf(name);
-    return lowerImport(type, this.#withTypedArrays(side), guest, (args) => {
+    return (args) => {
       const id = ++this.#lastId;
       const parent = this.#component?.isOnOtherThread === true ? 0 : this.#running;
       this.#post({ type: 'call', id, index, args, parent }, this.#transfer.splice(0));
       return this.answerTo(id);
+    };
+  }
+
+  serveProcesses(imports: OwnImports, kernel: ImportKernel): () => InstanceImports {
+    const served = new ProcessImports(kernel, {
+      callerOf: (name) => this.#callerOf(name),
+      withTypedArrays: (side) => this.#withTypedArrays(side),
+      drop: (resource, value) => this.#post({ type: 'drop', resource, value }),
     });
+    return () => served.forInstance(imports);
   }
 
   lowerDrop(resource: HostResource, side: Side, guest: Guest): Lower {
