@@ -175,14 +175,20 @@ void AppendLibraries(Mode mode, const Configuration& configuration, const Comman
     list.push_back(std::string("-Wl,--undefined=").append(kAccessPointFunction));
     list.push_back(std::string("-Wl,--undefined=").append(kWriteCheckFunction));
   }
-  // A process starts in crt1.o, and its kernel is a component that has no other exports.
-  if (command.processes != Processes::kNever && command.start_files && command.component &&
-      !command.reactor) {
+  if (ReasonAgainstProcesses(command).empty()) {
     list.push_back("-Wl," + LinkStepArgument(command.processes));
   }
 }
 
 }  // namespace
+
+// A process starts in crt1.o, and its kernel is a component that has no other exports.
+std::string ReasonAgainstProcesses(const CommandLine& command) {
+  if (command.reactor) return "a library (-mexec-model=reactor) cannot have processes";
+  if (!command.component) return "a core module (--no-component) cannot have processes";
+  if (!command.start_files) return "a program without start files cannot have processes";
+  return command.processes == Processes::kNever ? "it is linked with -fno-processes" : "";
+}
 
 CompileJob JobForIr(const Configuration& configuration, std::string input, std::string output) {
   CompileJob job = {.clang = configuration.clang,

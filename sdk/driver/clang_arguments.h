@@ -21,6 +21,9 @@ std::vector<std::string> ClangArguments(Mode mode, const Configuration& configur
                                         const CommandLine& command, const std::string& core_module,
                                         const std::string& link_map, const std::string& references);
 
+// The clause that says why these options give a program no processes; empty if they may.
+std::string ReasonAgainstProcesses(const CommandLine& command);
+
 }  // namespace backtab
 
 #endif  // BACKTAB_SDK_DRIVER_CLANG_ARGUMENTS_H_

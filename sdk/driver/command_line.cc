@@ -198,8 +198,6 @@ class Parser {
     }
     result_.sanitizers = FindSanitizers(result_.arguments);
     if (!result_.sanitizers.refusal.empty()) Refuse(result_.sanitizers.refusal);
-    if (result_.reactor && result_.processes == Processes::kAlways && !no_link_)
-      Refuse("a reactor cannot have processes; leave out -fprocesses or -mexec-model=reactor");
     if (result_.action != Action::kRefuse) {
       if (print_target_) {
         result_.action = Action::kPrintTarget;

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::string_view kComponentPreamble("\0asm\x0d\0\1\0", 8);
 constexpr std::uint8_t kModuleInComponent = 1;
+constexpr std::uint8_t kExportsOfComponent = 11;
 // The encoder adds to this section of the program what it knows of component types.
 constexpr std::string_view kProducers = "producers";
 
@@ -222,6 +223,12 @@ std::optional<std::string> WithModule(std::string_view component, std::string_vi
   result += inside;
   result += component.substr(start + placeholder->whole.size());
   return result;
+}
+
+bool ExportsNothing(std::string_view component) {
+  if (!component.starts_with(kComponentPreamble)) return false;
+  const std::vector<PlacedSection> sections = SectionReader(component).Run();
+  return std::ranges::count(sections, kExportsOfComponent, &PlacedSection::id) == 0;
 }
 
 }  // namespace backtab

@@ -23,6 +23,9 @@ std::optional<std::string> InterfaceOf(std::string_view module);
 // Nothing when `component` is none.
 std::optional<std::string> WithModule(std::string_view component, std::string_view module);
 
+// Whether this is a component without exports. The encoder drops those that no world declares.
+bool ExportsNothing(std::string_view component);
+
 }  // namespace backtab
 
 #endif  // BACKTAB_SDK_DRIVER_COMPONENT_H_

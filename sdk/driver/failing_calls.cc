@@ -75,8 +75,13 @@ std::set<std::string> FailingCalls(std::string_view link_map, std::string_view r
   return found;
 }
 
-std::string FailingCallNote(std::string_view function) {
-  return "this program calls " + std::string(function) + "(), which always fails here (ENOSYS)";
+bool NeedsProcesses(std::string_view function, std::string_view link_map) {
+  return AlwaysFails(function, SymbolsOfArchive(link_map, "libprocesses.a"));
+}
+
+std::string FailingCallNote(std::string_view function, const std::string& reason) {
+  return "this program calls " + std::string(function) + "(), which always fails here (ENOSYS)" +
+         (reason.empty() ? "" : ", because " + reason);
 }
 
 }  // namespace backtab

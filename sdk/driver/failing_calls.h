@@ -18,8 +18,11 @@ namespace backtab {
 std::set<std::string> FailingCalls(std::string_view link_map, std::string_view references,
                                    const std::vector<std::string>& libraries);
 
-// The sentence for one of them.
-std::string FailingCallNote(std::string_view function);
+// Whether one of them would work in a program with processes.
+bool NeedsProcesses(std::string_view function, std::string_view link_map);
+
+// The sentence for one of them. `reason` is a clause, or empty.
+std::string FailingCallNote(std::string_view function, const std::string& reason);
 
 }  // namespace backtab
 

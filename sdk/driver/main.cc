@@ -319,6 +319,7 @@ class Driver {
     const std::string references = (temporary_ / "references").string();
     MakeDirectory(temporary_ / "core");
     links_program_ = command.action == Action::kLink;
+    reason_against_processes_ = ReasonAgainstProcesses(command);
     wants_glibc_behavior_ = command.glibc_behavior;
 
     // Like other linkers: no stale output survives a link that fails.
@@ -342,17 +343,35 @@ class Driver {
       if (has_mapping) Remove(mapping);
       return status;
     }
-    if (IsLinkedWithStubs(link_map)) {
+    if (has_kernel_and_stubs_) {
+      status = EncodeWithSharedKernel(core, command.output);
+    } else if (IsLinkedWithStubs(link_map)) {
       status = AddSharedKernel(core, command.output);
     } else if (encode) {
       status = Encode(core, command.output);
     }
-    if (status != 0) return status;
-    for (const std::string& function :
-         FailingCalls(link_map, ReadFile(references).value_or(""), Libraries())) {
-      PrintError(program_ + ": note: " + FailingCallNote(function) + "\n");
+    if (status == 0) PrintNotes(command, link_map, ReadFile(references).value_or(""));
+    return status;
+  }
+
+  // Tells what will not work in a program that has been linked.
+  void PrintNotes(const CommandLine& command, const std::string& link_map,
+                  const std::string& references) const {
+    const auto note = [this](const std::string& text) {
+      PrintError(program_ + ": note: " + text + "\n");
+    };
+    const std::string& reason = reason_against_processes_;
+    if (command.processes == Processes::kAlways && !reason.empty())
+      note("-fprocesses has no effect, because " + reason);
+    for (const std::string& function : FailingCalls(link_map, references, Libraries()))
+      note(FailingCallNote(function, NeedsProcesses(function, link_map) ? reason : ""));
+    if (command.reactor && command.component && IsFile(command.output) &&
+        ExportsNothing(ReadFile(command.output).value_or(""))) {
+      note(
+          "this library exports nothing; declare its functions in a WIT world and link the files "
+          "that \"wit-bindgen c\" generates, or link a command with a main function and without "
+          "-mexec-model=reactor");
     }
-    return 0;
   }
 
   // --finish-go FILE [OPTION]...: the step after Go's linker, in place.
@@ -370,24 +389,42 @@ class Driver {
     return AddSharedKernel(path, path);
   }
 
-  // Makes the component of a program with processes. Its kernel is linked once for all of them.
+  // Makes the component of a program with processes.
   int AddSharedKernel(const std::string& core, const std::string& output) {
+    const std::optional<std::string> kernel = SharedKernel();
+    return kernel ? WriteProgram(output, WithProgram(*kernel, ReadFile(core).value_or(""))) : 1;
+  }
+
+  // The same for a command with imports of its own.
+  int EncodeWithSharedKernel(const std::string& core, const std::string& output) {
+    // The encoder names the component in its messages.
+    const std::string plain = (temporary_ / "plain" / BaseName(output)).string();
+    MakeDirectory(temporary_ / "plain");
+    const int status = Encode(core, plain);
+    if (status != 0) return status;
+    const std::optional<std::string> kernel = SharedKernel();
+    if (!kernel) return 1;
+    return WriteProgram(output, WithSharedKernel(ReadFile(plain).value_or(""), *kernel));
+  }
+
+  // The shared kernel's component, which is linked once for all programs. Prints its own error.
+  std::optional<std::string> SharedKernel() {
     const fs::path kept = kept_components_ / "kernel";
     std::optional<std::string> kernel = ReadFile(kept);
-    if (!kernel) {
-      const std::string module = (temporary_ / "kernel.core").string();
-      const std::string map = (temporary_ / "kernel.map").string();
-      const std::string component = (temporary_ / "kernel").string();
-      if (Run(SharedKernelCommand(configuration_, module, map)) == 0) {
-        kernel = FinishSharedKernel(ReadFile(module).value_or(""), ReadFile(map).value_or(""));
-      }
-      if (!kernel || !WriteFile(module, *kernel) || Encode(module, component) != 0) {
-        return Fail("cannot link the kernel for processes; run ./backtab setup");
-      }
-      kernel = ReadFile(component).value_or("");
-      Keep(kept, *kernel);
+    if (kernel) return kernel;
+    const std::string module = (temporary_ / "kernel.core").string();
+    const std::string map = (temporary_ / "kernel.map").string();
+    const std::string component = (temporary_ / "kernel").string();
+    if (Run(SharedKernelCommand(configuration_, module, map)) == 0) {
+      kernel = FinishSharedKernel(ReadFile(module).value_or(""), ReadFile(map).value_or(""));
     }
-    return WriteProgram(output, WithProgram(*kernel, ReadFile(core).value_or("")));
+    if (!kernel || !WriteFile(module, *kernel) || Encode(module, component) != 0) {
+      Fail("cannot link the kernel for processes; run ./backtab setup");
+      return std::nullopt;
+    }
+    kernel = ReadFile(component).value_or("");
+    Keep(kept, *kernel);
+    return kernel;
   }
 
   int WriteProgram(const std::string& output, std::string_view program) const {
@@ -464,15 +501,27 @@ class Driver {
       status = RunLinkerUntilComplete(arguments, messages);
     if (status == 0 && processes != Processes::kNever &&
         (processes == Processes::kAlways || UsesProcesses(map))) {
-      status = RunLinker(WithStubs(arguments, configuration_.runtime), messages);
-      if (status == 0 && HasImports(ReadFile(LinkerOption(arguments, "-o")).value_or(""))) {
-        status = RunLinker(arguments, messages);
-      }
+      status = LinkForProcesses(arguments, messages);
     }
     const std::string text = ReadFile(messages).value_or("");
     PrintError(status == 0 ? WithoutWarningsAboutMain(text) : text);
     if (status == 0) problem = shared.Finish();
     return problem.empty() ? Started(configuration_.linker, status) : Fail(problem);
+  }
+
+  // Only a link without the kernel shows what the program itself imports.
+  int LinkForProcesses(const std::vector<std::string>& arguments, const std::string& messages) {
+    const int status = RunLinker(WithStubs(arguments, configuration_.runtime), messages);
+    if (status != 0) return status;
+    const Imports imports = ImportsOf(ReadFile(LinkerOption(arguments, "-o")).value_or(""));
+    if (!imports.has_any) return 0;
+    if (imports.unavailable.empty()) {
+      has_kernel_and_stubs_ = true;
+      return RunLinker(WithKernelAndStubs(arguments, configuration_.runtime), messages);
+    }
+    reason_against_processes_ =
+        "it imports " + imports.unavailable + ", which a program with processes cannot call";
+    return RunLinker(arguments, messages);
   }
 
   // Adds to `arguments` what the linker leaves out of a program, although GNU ld would not.
@@ -618,6 +667,10 @@ class Driver {
   std::map<std::string, std::string> sources_;
   bool verbose_ = false;
   bool links_program_ = false;
+  // Whether the program is a command with imports of its own and with processes.
+  bool has_kernel_and_stubs_ = false;
+  // Empty if the program has processes, or could have them.
+  std::string reason_against_processes_;
   bool wants_glibc_behavior_ = false;
 };
 

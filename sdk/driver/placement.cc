@@ -14,12 +14,25 @@ namespace {
 constexpr std::string_view kIfUsedArgument = "--processes=if-used";
 constexpr std::string_view kAlwaysArgument = "--processes=always";
 
+// The page serves the functions and resources of the program's own interfaces, as isOwnName of
+// shim/src/abi/link.ts defines them. Other names in brackets are the component model's built-ins.
+bool IsServedByPage(std::string_view module, std::string_view name) {
+  for (const char* prefix : {"[", "backtab:", "wasi:cli/", "wasi:clocks/", "wasi:filesystem/",
+                             "wasi:http/", "wasi:io/", "wasi:random/", "wasi:sockets/"}) {
+    if (module.starts_with(prefix)) return false;
+  }
+  for (const char* prefix : {"[constructor]", "[method]", "[static]", "[resource-drop]"}) {
+    if (name.starts_with(prefix)) return true;
+  }
+  return !name.starts_with('[');
+}
+
 // Finds the imports, and copies a module without its function names.
 class SectionFilter : ModuleReader {
  public:
   explicit SectionFilter(std::string_view module) : ModuleReader(module) { ReadModule(); }
 
-  bool has_imports() const { return has_imports_; }
+  const Imports& imports() const { return imports_; }
 
   std::string WithoutNames() const {
     return std::string(module_.substr(0, names_.start)).append(module_.substr(names_.end));
@@ -27,13 +40,33 @@ class SectionFilter : ModuleReader {
 
  private:
   void ReadSection(const Section& section) override {
-    if (section.id == kImports) has_imports_ = Number() > 0;
+    if (section.id == kImports) List([&] { ReadImport(); });
     if (section.id == kCustom && Text() == "name") names_ = section;
   }
 
-  bool has_imports_ = false;
+  void ReadImport() {
+    const std::string_view from = Text();
+    const std::string_view name = Text();
+    const bool is_function = Byte() == 0;
+    imports_.has_any = true;
+    if (imports_.unavailable.empty() && !(is_function && IsServedByPage(from, name)))
+      imports_.unavailable = std::string(name).append(" of ").append(from);
+    if (is_function) Number();
+  }
+
+  Imports imports_;
   Section names_{};
 };
+
+std::string WithSection(std::string_view component, std::string_view name,
+                        std::string_view content) {
+  std::string header;
+  AppendText(header, name);
+  std::string result(component);
+  result += static_cast<char>(kCustom);
+  AppendNumber(result, header.size() + content.size());
+  return result.append(header).append(content);
+}
 
 }  // namespace
 
@@ -65,7 +98,15 @@ std::vector<std::string> WithStubs(std::vector<std::string> arguments, const std
   return arguments;
 }
 
-bool HasImports(std::string_view module) { return SectionFilter(module).has_imports(); }
+std::vector<std::string> WithKernelAndStubs(std::vector<std::string> arguments,
+                                            const std::string& runtime) {
+  std::replace(arguments.begin(), arguments.end(), runtime + "/libprocesses.a",
+               runtime + "/imports/gate/libkernel.a");
+  arguments.emplace_back("--undefined=backtab_await_import");
+  return arguments;
+}
+
+Imports ImportsOf(std::string_view module) { return SectionFilter(module).imports(); }
 
 std::vector<std::string> SharedKernelCommand(const Configuration& configuration,
                                              const std::string& output, const std::string& map) {
@@ -89,12 +130,11 @@ std::optional<std::string> FinishSharedKernel(std::string_view module, std::stri
 }
 
 std::string WithProgram(std::string_view kernel, std::string_view module) {
-  std::string name;
-  AppendText(name, "backtab:program");
-  std::string component(kernel);
-  component += static_cast<char>(kCustom);
-  AppendNumber(component, name.size() + module.size());
-  return component.append(name).append(module);
+  return WithSection(kernel, "backtab:program", module);
+}
+
+std::string WithSharedKernel(std::string_view component, std::string_view kernel) {
+  return WithSection(component, "backtab:kernel", kernel);
 }
 
 }  // namespace backtab

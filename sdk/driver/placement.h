@@ -2,6 +2,7 @@
 //
 // Every program is first linked with the kernel. If it then refers to a call that only a shared
 // kernel has, it is linked again with stubs, and becomes a section of that kernel's component.
+// A command with imports of its own keeps its component, and has that kernel in a section instead.
 
 #ifndef BACKTAB_SDK_DRIVER_PLACEMENT_H_
 #define BACKTAB_SDK_DRIVER_PLACEMENT_H_
@@ -34,8 +35,17 @@ bool UsesProcesses(std::string_view link_map);
 // The linker's `arguments` for the link with stubs.
 std::vector<std::string> WithStubs(std::vector<std::string> arguments, const std::string& runtime);
 
-// A process has no imports, so a program that calls its host directly keeps its own kernel.
-bool HasImports(std::string_view module);
+// The same for a command with imports of its own, which keeps its kernel beside the stubs.
+std::vector<std::string> WithKernelAndStubs(std::vector<std::string> arguments,
+                                            const std::string& runtime);
+
+// What a module that is linked with stubs imports.
+struct Imports {
+  bool has_any = false;
+  // The first one that a process cannot call, such as a function of WASI; or empty.
+  std::string unavailable;
+};
+Imports ImportsOf(std::string_view module);
 
 // The command that links a shared kernel, and what is left to do in its core module.
 std::vector<std::string> SharedKernelCommand(const Configuration& configuration,
@@ -44,6 +54,10 @@ std::optional<std::string> FinishSharedKernel(std::string_view module, std::stri
 
 // The component of a shared kernel that starts this core module.
 std::string WithProgram(std::string_view kernel, std::string_view module);
+
+// The component of a command with imports of its own, and the shared kernel that backtab runs it
+// on.
+std::string WithSharedKernel(std::string_view component, std::string_view kernel);
 
 }  // namespace backtab
 

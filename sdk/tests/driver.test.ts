@@ -140,8 +140,8 @@ test('calls that can only fail are named once each, and only where they are used
   );
   const { stderr } = await runOk(drivers.cc, ['-O0', '-fno-processes', 'x.c'], { cwd: directory });
   assert.deepEqual(stderr.trimEnd().split('\n'), [
-    'backtab-cc: note: this program calls execl(), which always fails here (ENOSYS)',
-    'backtab-cc: note: this program calls fork(), which always fails here (ENOSYS)',
+    'backtab-cc: note: this program calls execl(), which always fails here (ENOSYS), because it is linked with -fno-processes',
+    'backtab-cc: note: this program calls fork(), which always fails here (ENOSYS), because it is linked with -fno-processes',
   ]);
 });
 

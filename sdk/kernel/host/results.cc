@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/heap.h"
+#include "gate/forward.h"
 #include "host/wasi.h"
 #include "wait/scheduler.h"
 
@@ -31,6 +32,7 @@ constinit int reads_in_progress = 0;
 
 bool IsForProgram() {
   if (malloc == nullptr) return false;
+  if (gate::IsOpen()) return true;
   return InHostCallback() ? reads_in_progress == 0 : !InKernel();
 }
 

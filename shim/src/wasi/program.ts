@@ -15,9 +15,17 @@ import { withExportedStart } from '../abi/start-function.ts';
 import { interfaceNames } from '../generated/lowers.ts';
 import type { Host } from '../host/host.ts';
 import { isHtml } from '../hosting.ts';
-import { explainImports, isPreview1 } from './imports.ts';
+import { BUILD_ADVICE, explainModule } from './advice.ts';
+import { isPreview1 } from './imports.ts';
 import { loadLayer } from './layers.ts';
-import { embeddedProgram, PROCESS_INTERFACE, type CompiledModule } from './processes/image.ts';
+import {
+  embeddedKernel,
+  embeddedProgram,
+  ENTER_EXPORT,
+  PROCESS_INTERFACE,
+  type CompiledModule,
+} from './processes/image.ts';
+import { ownImportsOf, type OwnImports } from './processes/own-imports.ts';
 import type { Recycler } from './processes/recycler.ts';
 
 /** The program cannot run in backtab. The message says why. */
@@ -55,6 +63,8 @@ export interface FirstProcess extends CompiledModule {
   readonly file: Uint8Array<ArrayBuffer>;
   /** The size of that file, if this is known without reading it. */
   readonly fileSize?: number | undefined;
+  /** The imports that its page serves. */
+  readonly ownImports?: OwnImports;
   /** Set by a worker that runs the program again and again. */
   recycler?: Recycler;
 }
@@ -115,13 +125,13 @@ const HTTP_IMPORT = /^wasi:http\/(types|outgoing-handler)@0\.2\./;
  */
 export function examineProgram(binary: Uint8Array<ArrayBuffer>): ProgramShape {
   const outline = outlineOf(binary);
-  if (outline.kind === 'module') return examineModule(outline);
+  if (outline.kind === 'module') return examineModule(outline, binary);
   for (const name of outline.imports) {
     if (!HTTP_IMPORT.test(name) && !isOwnName(name)) checkImport(name);
   }
   if (!outline.exports.some((name) => ENTRY_EXPORT.test(name) || isOwnName(name))) {
     throw new ProgramError(
-      'the component is not a command: it does not export wasi:cli/run; build it with a main function, or as a wasi:http handler',
+      `the component does not export wasi:cli/run, an HTTP handler or functions of its own; ${BUILD_ADVICE}`,
     );
   }
   return { kind: 'component' };
@@ -201,10 +211,22 @@ export async function loadComponent(
   const own = run === undefined ? all : { ...all, exports: new Map(), resources: new Map() };
   if (run === undefined && own.exports.size === 0) {
     throw new ProgramError(
-      'the component is not a command: it has no function run in wasi:cli/run, and exports no other; build it with a main function',
+      `the component is not a command: it has no function run in wasi:cli/run, and exports no other; ${BUILD_ADVICE}`,
     );
   }
   const needsPage = checkOwnInterfaces(own, isAsync, isHandler);
+  const kernel = failClearly(() => embeddedKernel(binary));
+  const main = needed.find(({ module }) => module.exports.includes(ENTER_EXPORT));
+  const mainBytes = main && binaries.get(main.module);
+  if (kernel && mainBytes && run && !isHandler) {
+    // The program runs as a process, so only the types of its component matter.
+    const [program, [, compiled]] = await Promise.all([
+      loadComponent(host, kernel, undefined),
+      compileModule(host, main.module, mainBytes, known),
+    ]);
+    const firstProcess = { ...compiled, file: binary, ownImports: ownImportsOf(main, shims, own) };
+    return { ...program, own, needsPage, firstProcess };
+  }
   const importsHttp = outlineOf(binary).imports.some(
     (name) => typeof name === 'string' && name.startsWith('wasi:http/'),
   );
@@ -298,9 +320,13 @@ function outlineOf(binary: Uint8Array<ArrayBuffer>): ModuleOutline | ComponentOu
   );
 }
 
-function examineModule({ imports, exports }: ModuleOutline): ProgramShape {
-  const foreign = explainImports(imports);
-  if (foreign !== undefined) throw new ProgramError(foreign);
+function examineModule(outline: ModuleOutline, binary: Uint8Array<ArrayBuffer>): ProgramShape {
+  const { imports, exports } = outline;
+  const usesPreview1 = imports.some(({ module }) => isPreview1(module));
+  const hasRun = !usesPreview1 && exports.some((name) => RUN_EXPORT.test(name));
+  const isCommand = hasRun || exports.includes('_start');
+  const problem = failClearly(() => explainModule(outline, binary, isCommand));
+  if (problem !== undefined) throw new ProgramError(problem);
   for (const { module } of imports) {
     if (!isPreview1(module)) checkImport(module);
     if (!module.includes(`${P3}.`)) continue;
@@ -308,13 +334,11 @@ function examineModule({ imports, exports }: ModuleOutline): ProgramShape {
       `the program is a core module that imports ${module}; make it a component with wasm-tools component new`,
     );
   }
-  const usesPreview1 = imports.some(({ module }) => isPreview1(module));
-  if (!usesPreview1 && exports.some((name) => RUN_EXPORT.test(name))) return { kind: 'module' };
-  if (exports.includes('_start')) return { kind: 'preview1' };
+  if (isCommand) return { kind: hasRun ? 'module' : 'preview1' };
   throw new ProgramError(
     usesPreview1
-      ? 'the program is not a command: it does not export _start; build it with a main function'
-      : 'the core module is not a WASI command: it does not export wasi:cli/run; build it with a main function',
+      ? `the program is not a command: it does not export _start; ${BUILD_ADVICE}`
+      : `the core module is not a WASI command: it does not export wasi:cli/run; ${BUILD_ADVICE}`,
   );
 }
 

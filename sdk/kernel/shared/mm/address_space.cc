@@ -37,6 +37,7 @@ AddressSpace::AddressSpace(Image& image, Instance& instance)
 }
 
 AddressSpace::~AddressSpace() {
+  if (watcher != nullptr) watcher(this, nullptr);
   regions_.Clear();
   Instance& instance = *residence_.instance;
   AdoptGrowth(instance);
@@ -63,6 +64,7 @@ Ref<AddressSpace> AddressSpace::Create(Image& image) {
 Ref<AddressSpace> AddressSpace::Fork() {
   AdoptGrowth(*residence_.instance);
   const Ref<AddressSpace> child = new AddressSpace(*image_, InstanceForChild());
+  if (watcher != nullptr) watcher(child.get(), this);
   return child->InheritFrom(*this) ? child : nullptr;
 }
 

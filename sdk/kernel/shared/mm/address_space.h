@@ -26,6 +26,10 @@ class AddressSpace final : public RefCounted {
  public:
   using Stack = ThreadStack;
 
+  // Learns of each copy by fork, and of each end with a null parent. It may be null.
+  using Watcher = void (*)(const AddressSpace* space, const AddressSpace* parent);
+  static inline constinit Watcher watcher = nullptr;
+
   // For exec: the image's initial memory. These two return null when there is no memory.
   static Ref<AddressSpace> Create(Image& image);
   Ref<AddressSpace> Fork();

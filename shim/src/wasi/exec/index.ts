@@ -57,7 +57,7 @@ function standIn(node: CommandNode, begin: Begin): Image {
   const bytes = encodeStandIn();
   return {
     ...{ bytes, module: new WebAssembly.Module(bytes) },
-    imports: (memory) => ({ host: { ...standInHost(node, begin, memory) } }),
+    imports: (memory) => ({ values: { host: { ...standInHost(node, begin, memory) } } }),
   };
 }
 

@@ -9,6 +9,7 @@ import type { Threads } from '../../abi/threads.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import { reportTrap, type Failure } from '../../abi/trap-report.ts';
 import type { Host } from '../../host/host.ts';
+import type { Page } from '../command/component-instance.ts';
 import type { Extension, WorldParts } from '../command/world.ts';
 import type { NativeProcess } from '../exec/native-process.ts';
 import type { ReadinessPollable } from '../io.ts';
@@ -17,6 +18,7 @@ import type { FirstProcess, Program } from '../program.ts';
 import { DirectCopies } from './direct-copies.ts';
 import { compileImage, ENTER_EXPORT, PROCESS_INTERFACE, type Image } from './image.ts';
 import { Instances, SPARSE_COPY, type ProgramInstance } from './instances.ts';
+import { exportsForImports } from './own-imports.ts';
 import { SignalTap } from './signal-tap.ts';
 
 const signal = { illegalInstruction: 4, abort: 6, arithmetic: 8, segmentation: 11 } as const;
@@ -49,6 +51,8 @@ export interface ProcessRun extends Pick<CommandNode, 'world' | 'extensionFor'> 
   readonly host: Host;
   /** Without this, `exec` of a native program fails. */
   readonly runNative: NativeRunner | undefined;
+  /** Present if the first program has imports of its own. */
+  readonly page: Page | undefined;
   /** The kernel's threads. */
   threads(): Threads | undefined;
   /** Takes the signals from outside that the node survives. */
@@ -66,7 +70,12 @@ export class ProcessHost {
   readonly #first: FirstProcess;
   readonly #tap: SignalTap;
   readonly #copies = new DirectCopies(SPARSE_COPY);
+  /** By thread: why an import has made it trap. */
+  readonly #trapCauses = new Map<number, unknown>();
   #nextImage = 1;
+  /** The first program with its own imports, if it has any. */
+  #withImports: Image | undefined;
+  #guest: Guest | undefined;
   #instances: Instances | undefined;
   /** Whether the kernel has the system call that the processes of other WASI commands need. */
   #hasDoorbell = false;
@@ -78,7 +87,7 @@ export class ProcessHost {
     this.#first = first;
     this.#run = run;
     this.#tap = new SignalTap({
-      thread: () => run.threads()?.current ?? 0,
+      thread: () => this.#thread(),
       title: (thread) => run.threads()?.nameOf(thread) ?? '',
       report: (caught) => run.setCaught(caught),
     });
@@ -87,8 +96,27 @@ export class ProcessHost {
   /** Takes the exports of each core instance of the kernel's component before it runs. */
   attach(exports: WebAssembly.Exports): void {
     const call = exports['backtab:call'];
-    if (call !== undefined) this.#instances = new Instances(exports, call, this.#tap, this.#copies);
-    this.#hasDoorbell ||= 'backtab:doorbell' in exports;
+    if (call === undefined) return;
+    // Before the instances, whose entries lie side by side at the end of the kernel's table.
+    this.#serveOwnImports(exports);
+    this.#instances = new Instances(exports, call, this.#tap, this.#copies);
+    this.#hasDoorbell = 'backtab:doorbell' in exports;
+  }
+
+  #serveOwnImports(kernel: WebAssembly.Exports): void {
+    const [{ ownImports }, { page }, guest] = [this.#first, this.#run, this.#guest];
+    if (ownImports === undefined || page === undefined || guest === undefined) return;
+    const imports = page.serveProcesses(ownImports, {
+      ...exportsForImports(kernel),
+      handleOf: (pollable) => handleOf(guest, pollable),
+      noteTrapCause: (cause) => this.#trapCauses.set(this.#thread(), cause),
+    });
+    this.#withImports = { module: this.#first.module, bytes: this.#first.bytes, imports };
+    this.#images.set(0, this.#withImports);
+  }
+
+  #thread(): number {
+    return this.#run.threads()?.current ?? 0;
   }
 
   /** The memory of an instance. */
@@ -98,6 +126,7 @@ export class ProcessHost {
 
   /** The functions of the interface, by interface, `#` and name. */
   lowers(guest: Guest): Map<string, Lower> {
+    this.#guest = guest;
     const instances = (): Instances => this.#attached();
     const lowers: Record<string, Lower> = {
       'load-image': waiting(guest, 2, (address, size) =>
@@ -145,12 +174,13 @@ export class ProcessHost {
       ),
       'catch-next-trap': action(guest, 0, () => {
         this.#run.threads()?.catchNextTrap();
+        this.#trapCauses.delete(this.#thread());
         this.#tap.noteStart();
       }),
       'signal-of-trap': query(guest, 0, () => signalOf(this.#run.threads()?.caught)),
       'describe-trap': waiting(guest, 3, async (instance, address, capacity) => {
         const report = this.#report(guest, instance, undefined);
-        this.#run.host.observer?.childTrapped(this.#run.threads()?.current ?? 0, report);
+        this.#run.host.observer?.childTrapped(this.#thread(), report);
         const { message, stack } = await report;
         const text = new TextEncoder().encode(stack === '' ? message : `${message}\n${stack}`);
         instances().kernelBytes.set(text.subarray(0, capacity), address >>> 0);
@@ -178,7 +208,9 @@ export class ProcessHost {
   /** Returns 0 for what is no program. */
   async #load(guest: Guest, file: Uint8Array<ArrayBuffer>): Promise<number> {
     const compiled =
-      (await compileImage(this.#run.host, file)) ?? (await this.#loadCommand(guest, file));
+      (this.#withImports && isSame(file, this.#first.file) ? this.#withImports : undefined) ??
+      (await compileImage(this.#run.host, file)) ??
+      (await this.#loadCommand(guest, file));
     if (compiled === undefined) return 0;
     this.#images.set(this.#nextImage, compiled);
     return this.#nextImage++;
@@ -188,13 +220,14 @@ export class ProcessHost {
     const { runNative } = this.#run;
     const isNative = String.fromCharCode(...file.subarray(0, ELF_MAGIC.length)) === ELF_MAGIC;
     if (!this.#hasDoorbell || (isNative && runNative === undefined)) return undefined;
-    const kind = resourceKinds.indexOf('pollable');
-    const handleOf = (pollable: object): number => guest.handles.add(pollable, kind, 0);
     // On a site that serves only worker.js, exec fails and the node goes on.
     const layer = await loadLayer(this.#run.host, 'exec').catch((error: unknown) => {
       console.warn(error);
     });
-    const node = { ...this.#run, handleOf };
+    const node = {
+      ...this.#run,
+      handleOf: (pollable: ReadinessPollable) => handleOf(guest, pollable),
+    };
     if (isNative && runNative) return layer?.loadNative(node, runNative);
     return await layer?.loadCommand(node, file);
   }
@@ -204,11 +237,20 @@ export class ProcessHost {
     this.#first.recycler?.discard();
     const program = instance === 0 ? undefined : this.#attached().program(instance);
     const failure: Failure = {
-      ...{ error: this.#run.threads()?.caught, cause: guest.trapCause, thread },
+      ...{ error: this.#run.threads()?.caught, thread },
+      cause: this.#trapCauses.get(this.#thread()) ?? guest.trapCause,
       base: program && entryFunction(program),
     };
     return reportTrap(this.#run.host, failure, program === undefined ? [] : [program]);
   }
+}
+
+function handleOf(guest: Guest, pollable: ReadinessPollable): number {
+  return guest.handles.add(pollable, resourceKinds.indexOf('pollable'), 0);
+}
+
+function isSame(a: Uint8Array, b: Uint8Array): boolean {
+  return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }
 
 /** The name of an exported function is its index. */

@@ -13,6 +13,9 @@ export const ENTER_EXPORT = 'backtab_enter';
 /** The custom section in which a kernel's component has the program that it starts. */
 const PROGRAM_SECTION = 'backtab:program';
 
+/** The custom section in which a command with imports of its own has its kernel for processes. */
+const KERNEL_SECTION = 'backtab:kernel';
+
 const HEADER_SIZE = 8;
 
 const section = { custom: 0, module: 1 } as const;
@@ -28,14 +31,30 @@ export interface CompiledModule {
 /** A program that the kernel can instantiate. */
 export interface Image extends CompiledModule {
   /** Makes the imports of an instance, if it calls any. */
-  readonly imports?: (memory: () => Uint8Array) => WebAssembly.Imports;
+  readonly imports?: (memory: () => Uint8Array) => InstanceImports;
   readonly recycler?: Recycler;
+}
+
+/** The imports that an instance calls. */
+export interface InstanceImports {
+  readonly values: WebAssembly.Imports;
+  /** Takes the instance's exports before it runs. */
+  attach?(exports: WebAssembly.Exports): void;
 }
 
 /** The program that a kernel's component starts; undefined in other components. */
 export function embeddedProgram(component: Bytes): Bytes | undefined {
+  return customSection(component, PROGRAM_SECTION);
+}
+
+/** The kernel's component in a command that has both processes and imports of its own. */
+export function embeddedKernel(component: Bytes): Bytes | undefined {
+  return customSection(component, KERNEL_SECTION);
+}
+
+function customSection(component: Bytes, name: string): Bytes | undefined {
   for (const { id, contents } of componentSections(component)) {
-    if (id === section.custom && contents.name() === PROGRAM_SECTION) return contents.rest();
+    if (id === section.custom && contents.name() === name) return contents.rest();
   }
   return undefined;
 }

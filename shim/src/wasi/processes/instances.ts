@@ -1,4 +1,5 @@
 /** The instances in which processes run, and the copies between their memories. */
+import { isOwnName } from '../../abi/link.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { isOutOfMemory, memoryLimitError } from '../../host/memory-limit.ts';
 import type { DirectCopies } from './direct-copies.ts';
@@ -80,10 +81,13 @@ export class Instances {
    * @param fail - Ends the node, if the browser's limit on memories leaves none for its first process.
    */
   create(image: Image, fail: (error: Error) => void): number {
-    const { module, imports } = image;
-    const instantiate = (): WebAssembly.Exports =>
-      new WebAssembly.Instance(module, imports?.(() => memory.bytes) ?? dormantImports(module))
-        .exports;
+    const instantiate = (): WebAssembly.Exports => {
+      const imports = image.imports?.(() => memory.bytes);
+      const values = withDormantImports(image.module, imports?.values ?? {});
+      const { exports } = new WebAssembly.Instance(image.module, values);
+      imports?.attach?.(exports);
+      return exports;
+    };
     const isFirst = this.#programs.length === 1;
     let exports: WebAssembly.Exports;
     try {
@@ -217,13 +221,19 @@ function memoryOf({ memory }: WebAssembly.Exports): Memory {
 }
 
 /** A program that has a kernel of its own imports WASI for it, and leaves that kernel unused. */
-function dormantImports(module: WebAssembly.Module): WebAssembly.Imports {
-  const imports = new Map<string, Record<string, () => never>>();
+function withDormantImports(
+  module: WebAssembly.Module,
+  given: WebAssembly.Imports,
+): WebAssembly.Imports {
+  const imports = new Map(Object.entries(given));
   for (const { module: from, name } of WebAssembly.Module.imports(module)) {
     const refuse = (): never => {
-      throw new Error(`a process cannot call ${from} ${name}; use the C library instead`);
+      const remedy = isOwnName(from)
+        ? "only the node's first program can call imports of its own, so start this one with spawn"
+        : 'use the C library instead';
+      throw new Error(`a process cannot call ${from} ${name}; ${remedy}`);
     };
-    imports.set(from, { ...imports.get(from), [name]: refuse });
+    imports.set(from, { [name]: refuse, ...imports.get(from) });
   }
   return Object.fromEntries(imports);
 }
