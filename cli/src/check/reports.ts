@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileError, ToolError } from '../../../builder/errors.ts';
+import { examineProgram, ProgramError } from '../../../shim/src/tool/bundle.ts';
 import type { BuiltIn, Language } from './built-in.ts';
 import { checkComposer } from './composer.ts';
 import { readJson, readToml, Value } from './documents.ts';
@@ -45,6 +46,7 @@ export async function reportsOf(path: string, choices: Choices): Promise<Report[
     throw fileError(path, error);
   });
   if (installed === undefined) {
+    if (path.endsWith('.wasm') && statSync(path).isFile()) throw notAProject(path);
     const files = statSync(path).isDirectory() ? filesOfProject(path) : [manifestOf(path)];
     return files.map((file) =>
       /\.json$/i.test(file) ? phpReport(file, choices) : pythonReport(file, choices, files),
@@ -104,6 +106,19 @@ function filesOfProject(directory: string): string[] {
     return [join(directory, 'composer.json')];
   throw new ToolError(
     `${directory} has no requirements.txt, composer.json, or pyproject.toml with dependencies; name the file${below.length > 0 ? `, such as ${some(below)}` : ''}`,
+  );
+}
+
+/** The command's name suggests that it checks programs, too. */
+function notAProject(path: string): ToolError {
+  try {
+    examineProgram(new Uint8Array(readFileSync(path)));
+  } catch (error) {
+    if (error instanceof ProgramError) return new ToolError(`${path}: ${error.message}`);
+    return fileError(path, error);
+  }
+  return new ToolError(
+    `${path} is a program, and this command checks only the libraries of Python and PHP projects; start a command with "backtab run", and a library with spawn`,
   );
 }
 

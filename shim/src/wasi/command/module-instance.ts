@@ -9,6 +9,7 @@ import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { lowerAll, resourceKinds } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
+import { BUILD_ADVICE } from '../advice.ts';
 import { explainImport, isPreview1, PROC_EXIT } from '../imports.ts';
 import { loadLayer } from '../layers.ts';
 import type { Preview1 } from '../p1/index.ts';
@@ -68,9 +69,7 @@ export class ModuleInstance {
       ),
     )[0]?.[1];
     if (typeof main !== 'function')
-      throw new ProgramError(
-        'the program does not export wasi:cli/run; build it as a command with a main function',
-      );
+      throw new ProgramError(`the program does not export wasi:cli/run; ${BUILD_ADVICE}`);
     return async () => {
       for (const { exports } of instances) {
         for (const name of isPreview1Command ? [START_EXPORT] : [START_EXPORT, '_initialize']) {
