@@ -108,6 +108,17 @@ static void Generations(int count) {
   if (count > 1) CHECK(Wait(child) == 0);
 }
 
+// With write barriers, fork saves only the memory that is known to have changed.
+static void Inheriting(void) {
+  enum { kSize = 26 * 1000 };
+  Strings words;
+  page_words(1, kSize, &words);
+  const pid_t child = fork();
+  if (child > 0) CHECK(Wait(child) == 0);
+  for (size_t i = 0; i < kSize; i++) CHECK(words.items[0].bytes[i] == 'a');
+  if (child == 0) memset(words.items[0].bytes, 'x', kSize), exit(0);
+}
+
 // The page answers "hold" only after the note "release".
 static void Blocking(void) {
   const pid_t child = fork();
@@ -160,11 +171,11 @@ static void Execute(const char *path) {
 
 int main(int count, char **arguments) {
   const char *const what = arguments[1];
-  if (strcmp(what, "generations") == 0) {
-    // With this much shared memory, children stay in their parent's instance.
-    if (count > 2) mmap(NULL, 32 << 20, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    Generations(3);
-  }
+  // With this much shared memory, children stay in their parent's instance.
+  if (strcmp(arguments[count - 1], "in one instance") == 0)
+    mmap(NULL, 32 << 20, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (strcmp(what, "generations") == 0) Generations(3);
+  if (strcmp(what, "inherit") == 0) Inheriting();
   if (strcmp(what, "block") == 0) Blocking();
   if (strcmp(what, "kill") == 0) Killing();
   if (strcmp(what, "resources") == 0) Resources();

@@ -69,9 +69,14 @@ test('three generations and their threads get their own strings, lists and resul
   for (const each of [program, other]) {
     for (const args of [['generations'], ['generations', 'in one instance']]) {
       const { status, stderr, message } = await run(t, { program: each, args });
-      assert.deepEqual([status, stderr], [0, ''], message);
+      assert.deepEqual([status, stderr], [0, ''], message ?? '');
     }
   }
+});
+
+test('a result from before the fork is private to each process', async (t) => {
+  const { status, stderr } = await run(t, { args: ['inherit', 'in one instance'] });
+  assert.deepEqual([status, stderr], [0, '']);
 });
 
 test('a process runs while another waits for an import', async (t) => {
