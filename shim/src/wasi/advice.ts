@@ -10,7 +10,7 @@ export const BUILD_ADVICE =
   'for a command, build it with a main function (backtab cc without that option, or a binary for wasm32-wasip2)';
 
 /** What precedes the name of an export in a component's type. */
-const EXPORT_DECLARATION = [0x04, 0x00];
+const exportDeclaration = [0x04, 0x00];
 
 /**
  * Explains why a core module cannot run, if that is because of its world, or of imports that no version
@@ -48,6 +48,6 @@ export function explainModule(
 }
 
 function declaresExport(type: Uint8Array, name: string): boolean {
-  const wanted = [...EXPORT_DECLARATION, ...encodeName(name)];
+  const wanted = [...exportDeclaration, ...encodeName(name)];
   return type.some((_, at) => wanted.every((byte, i) => type[at + i] === byte));
 }

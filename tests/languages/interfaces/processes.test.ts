@@ -29,7 +29,7 @@ const [program, other] = await Promise.all([
 
 async function run(t: TestContext, options: Partial<SpawnOptions>, given: object = {}) {
   const events: string[] = [];
-  const [held, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const [held, released] = [Promise.withResolvers<null>(), Promise.withResolvers<null>()];
   class Label {
     readonly words: string;
     constructor(words: string) {
@@ -46,7 +46,7 @@ async function run(t: TestContext, options: Partial<SpawnOptions>, given: object
     Label,
     async echo(words: string): Promise<string> {
       if (words === '') throw new ComponentError(7);
-      if (words === 'hold') held.resolve();
+      if (words === 'hold') held.resolve(null);
       await ({ hold: released.promise, 'is held': held.promise }[words] ?? setImmediate());
       return words;
     },
@@ -56,7 +56,7 @@ async function run(t: TestContext, options: Partial<SpawnOptions>, given: object
     keep: ({ words }: Label) => void events.push(`kept ${words}`),
     note(words: string): void {
       events.push(words);
-      if (words === 'release') released.resolve();
+      if (words === 'release') released.resolve(null);
     },
     ...given,
   };
