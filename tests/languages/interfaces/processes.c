@@ -45,6 +45,7 @@ __attribute__((weak, export_name("cabi_realloc"))) void *cabi_realloc(void *old,
                                                                       size_t alignment,
                                                                       size_t size) {
   (void)old_size;
+  // NOLINTNEXTLINE(performance-no-int-to-ptr)
   return size == 0 ? (void *)alignment : realloc(old, size);
 }
 
@@ -173,7 +174,8 @@ int main(int count, char **arguments) {
   const char *const what = arguments[1];
   // With this much shared memory, children stay in their parent's instance.
   if (strcmp(arguments[count - 1], "in one instance") == 0)
-    mmap(NULL, 32 << 20, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    CHECK(mmap(NULL, 32 << 20, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0) !=
+          MAP_FAILED);
   if (strcmp(what, "generations") == 0) Generations(3);
   if (strcmp(what, "inherit") == 0) Inheriting();
   if (strcmp(what, "block") == 0) Blocking();
