@@ -27,6 +27,15 @@ __attribute__((export_name("backtab:between-calls"))) hidden void __between_call
   backtab_catch_up();
 }
 
+// In programs with the C++ library.
+weak void backtab_terminate_if_uncaught(void);
+
+// The host calls this after an exception has left an export. A handler around each export would
+// cost every call.
+__attribute__((export_name("backtab:uncaught"))) hidden void __uncaught(void) {
+  if (backtab_terminate_if_uncaught) backtab_terminate_if_uncaught();
+}
+
 // Allocates the arguments of exports. The kernel's cabi_realloc could take them for the result of
 // another thread's read.
 __attribute__((export_name("cabi_export_realloc"))) void *backtab_allocate_argument(

@@ -6,14 +6,15 @@
 
 namespace {
 
-// WebAssembly has unwound the stack before it is known that an exception is fatal, so the simulator
-// notes the place of each throw (shim/src/sim/evidence/throws.ts). The float gives the call a type
-// that hardly any function has, or the rewriter would have to assume that it can fork or recurse.
+// WebAssembly has unwound the stack before it is known that an exception is fatal, so the host of a
+// library and the simulator note the place of each throw (shim/src/abi/throws.ts). The float gives
+// the call a type that hardly any function has, or the rewriter would have to assume that it can
+// fork or recurse.
 //
 // `depth` is the number of exceptions in flight, and is negated for std::terminate.
 using Observer = void (*)(float depth, const void *object);
 
-// Reserves the place in the function table at which the simulator puts its own function.
+// Reserves the place in the function table at which the host puts its own function.
 void Ignore(float /*depth*/, const void * /*object*/) {}
 
 const volatile Observer observer = Ignore;
@@ -64,6 +65,11 @@ _Unwind_Reason_Code __wrap__Unwind_RaiseException(_Unwind_Exception *header) {
   ObserveTermination();
   if (_Unwind_Exception **slot = InnermostInFlight()) abi::__cxa_begin_catch(*slot);
   __real__ZSt9terminatev();
+}
+
+// The end of an exception that has left an export of a library; see reactor.c.
+void backtab_terminate_if_uncaught() {
+  if (std::uncaught_exceptions() > 0) __wrap__ZSt9terminatev();
 }
 
 // A program's own call of std::terminate catches nothing. build-libcxx.sh gives it this name.

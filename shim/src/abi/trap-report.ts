@@ -25,12 +25,18 @@ export interface Failure {
   readonly base?: number | undefined;
 }
 
-/** The reason for a trap in one line, and the stack with one line per function. */
+/** The reason for a trap, and the stack with one line per function. */
+export interface TrapReport {
+  readonly message: string;
+  readonly stack: string;
+}
+
+/** Describes a trap, with its reason in one line. */
 export async function reportTrap(
   host: Host,
   { error, cause, thread, base }: Failure,
   instances: readonly CoreInstance[],
-): Promise<{ message: string; stack: string }> {
+): Promise<TrapReport> {
   const trace = error instanceof Error ? (error.stack ?? '') : '';
   const all = wasmFrames(trace);
   const end = all.findIndex(({ index }) => index === base);

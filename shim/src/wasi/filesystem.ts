@@ -9,6 +9,7 @@ import {
   type FilesystemInterfaces,
 } from '../generated/filesystem.ts';
 import type { Host } from '../host/host.ts';
+import type { ClosedFiles } from './filesystem/closed-files.ts';
 import { DiskDescriptor } from './filesystem/descriptor.ts';
 import { openDevices } from './filesystem/devices.ts';
 import { FilesystemError } from './filesystem/error.ts';
@@ -37,6 +38,8 @@ export interface FilesystemOptions {
    * at `/dev`, unless one of these is mounted there.
    */
   readonly mounts: readonly (Mount | VolumeMount)[];
+  /** Is told of each file that is closed after writing, or renamed. */
+  readonly closedFiles?: ClosedFiles | undefined;
 }
 
 /** Where the devices are, unless a disk is mounted there. */
@@ -44,11 +47,12 @@ const DEVICES_PATH = '/dev';
 
 /** Implements wasi:filesystem over the given disks. They stay the caller's to close. */
 export function createFilesystem(options: FilesystemOptions): FilesystemInterfaces {
-  const { host } = options;
+  const { host, closedFiles } = options;
   const mounts = options.mounts.map((mount, index): MountPoint | VolumeMount => {
     if ('volume' in mount) return mount;
-    const { path, disk, readOnly } = mount;
-    return { host, path, disk, readOnly: readOnly === true || disk.readOnly, id: index + 1 };
+    const { path, disk } = mount;
+    const readOnly = mount.readOnly === true || disk.readOnly;
+    return { host, path, disk, readOnly, id: index + 1, closedFiles };
   });
   return {
     'wasi:filesystem/types': {

@@ -11,6 +11,7 @@ import { createClocks } from '../wasi/clocks.ts';
 import { runCommand, type Outcome } from '../wasi/command/run-command.ts';
 import type { Extension, WorldParts } from '../wasi/command/world.ts';
 import { createFilesystem } from '../wasi/filesystem.ts';
+import type { ClosedFiles } from '../wasi/filesystem/closed-files.ts';
 import type { PageChannel } from '../wasi/interfaces/index.ts';
 import { loadLayer } from '../wasi/layers.ts';
 import type { Outside } from '../wasi/outside.ts';
@@ -48,6 +49,8 @@ export interface NodeParts {
   readonly files: Readonly<Record<string, Uint8Array>>;
   /** Whether they are durable before it starts. A tab that takes over does not write them again. */
   readonly syncsFiles?: boolean | undefined;
+  /** Only a node that has named disks, and a worker that a signal can terminate, has this. */
+  readonly closedFiles?: ClosedFiles | undefined;
   /** Removed before those are written. */
   readonly staleFiles?: readonly string[];
   /** Ends the program as if it had exited. Its reason is the status. */
@@ -177,7 +180,7 @@ async function runToEnd(host: Host, parts: NodeParts, signal: AbortSignal): Prom
     ...createCli(parts.cli, parts.outside),
     ...createClocks(host, parts.outside, parts.clock, parts.processStreams),
     ...createRandom(host),
-    ...createFilesystem({ host, mounts: mounts.all }),
+    ...createFilesystem({ host, mounts: mounts.all, closedFiles: parts.closedFiles }),
     ...createSockets(stack),
   };
   const { halt } = parts;
@@ -201,14 +204,14 @@ async function runProgram(
   world: WorldParts,
   parts: Pick<
     NodeParts,
-    'cli' | 'outside' | 'trace' | 'http' | 'direct' | 'clock' | 'runNative' | 'page'
+    'cli' | 'outside' | 'trace' | 'http' | 'direct' | 'clock' | 'runNative' | 'page' | 'closedFiles'
   > & {
     readonly stack: Stack;
     readonly signal: AbortSignal;
     readonly onstarted: () => void;
   },
 ): Promise<Outcome> {
-  const { stack, cli, outside, trace, http = {}, direct, signal, onstarted } = parts;
+  const { stack, cli, outside, trace, http = {}, direct, closedFiles, signal, onstarted } = parts;
   const reach = { stack, connect: http.connect, direct };
   if (program.kind === 'component' && program.isHandler) {
     const layer = await loadLayer(stack.host, program.isAsync ? 'http-p3' : 'http');
@@ -231,18 +234,30 @@ async function runProgram(
   else if (program.kind === 'component' && program.needsPage !== undefined)
     page = await (
       await loadLayer(stack.host, 'interfaces')
-    ).linkWithPage(program, parts.page, stack.host, signal);
+    ).linkWithPage(
+      program,
+      parts.page,
+      { clock: stack.host, stderr: cli.stderr, closedFiles },
+      signal,
+    );
+  const streams = page?.crash && createCli({ ...cli, stderr: page.crash.stderr }, outside);
   onstarted();
-  return runCommand(stack.host, program, world, {
-    page,
-    trace,
-    extension,
-    extensionFor,
-    runNative: parts.runNative,
-    clock: parts.clock,
-    outside,
-    signal,
-  });
+  return runCommand(
+    stack.host,
+    program,
+    { ...world, ...streams },
+    {
+      page,
+      closedFiles,
+      trace,
+      extension,
+      extensionFor,
+      runNative: parts.runNative,
+      clock: parts.clock,
+      outside,
+      signal,
+    },
+  );
 }
 
 function describe(outcome: Outcome): WorkerOutcome {

@@ -7,6 +7,7 @@ import type { Reach } from '../net/carrier/reach.ts';
 import type { OutsideConnector } from '../net/outside/connector.ts';
 import { LoopbackServers } from '../net/loopback.ts';
 import { Stack } from '../net/stack.ts';
+import { ClosedFiles } from '../wasi/filesystem/closed-files.ts';
 import type { PageChannel } from '../wasi/interfaces/index.ts';
 import { loadLayer, locateLayers, type LayerUrls } from '../wasi/layers.ts';
 import { Outside } from '../wasi/outside.ts';
@@ -335,6 +336,9 @@ export class WorkerNode {
       page: start.takesInterfaces === true ? this.#page : undefined,
       files,
       syncsFiles,
+      closedFiles: [node, ...node.mounts].some(({ disk }) => disk !== undefined)
+        ? new ClosedFiles(host)
+        : undefined,
       outputs: node.outputs,
       http: node,
       direct: this.#shell.directConnector?.(host, node.connect ?? [], signal),

@@ -18,18 +18,33 @@ export async function component(witSource: string, wat?: string): Promise<Uint8A
 
 export const libraryWit = readFileSync(join(import.meta.dirname, 'library.wit'), 'utf8');
 
-/** Builds library.cc, and resolves to the path of the component. */
-export async function buildLibrary(name: string, ...flags: string[]): Promise<string> {
-  const [world, output] = [join(directory, `${name}.s`), join(directory, `${name}.wasm`)];
-  const embed = [
-    join(root, 'sdk/link/component-type.mjs'),
-    join(import.meta.dirname, 'library.wit'),
-  ];
-  writeFileSync(world, (await runOk(process.execPath, [...embed, 'library'])).stdout);
-  const source = join(import.meta.dirname, 'library.cc');
-  const options = ['-O1', '-Wall', '-Wextra', '-Werror', '-mexec-model=reactor', ...flags];
-  await runOk(drivers.cxx, [...options, source, world, '-o', output]);
+/** Makes the object file that gives a component a world of a WIT file in this folder. */
+export async function worldObject(name: string, wit: string, world: string): Promise<string> {
+  const [source, object] = [join(directory, `${name}.s`), join(directory, `${name}.o`)];
+  const embed = [join(root, 'sdk/link/component-type.mjs'), join(import.meta.dirname, wit), world];
+  writeFileSync(source, (await runOk(process.execPath, embed)).stdout);
+  await runOk(drivers.cxx, ['-c', source, '-o', object]);
+  return object;
+}
+
+/** Builds a C++ file of this folder, and resolves to the path of the component. */
+export async function buildCpp(name: string, source: string, flags: string[]): Promise<string> {
+  const output = join(directory, `${name}.wasm`);
+  const options = ['-O1', '-Wall', '-Wextra', '-Werror', ...flags];
+  await runOk(drivers.cxx, [join(import.meta.dirname, source), ...options, '-o', output]);
   return output;
+}
+
+/** Builds library.cc. */
+export async function buildLibrary(name: string, ...flags: string[]): Promise<string> {
+  const world = await worldObject(name, 'library.wit', 'library');
+  return buildCpp(name, 'library.cc', [world, '-mexec-model=reactor', ...flags]);
+}
+
+/** Builds endings.cc as a library. */
+export async function buildEndings(name: string, ...flags: string[]): Promise<string> {
+  const world = await worldObject(name, 'endings.wit', 'endings');
+  return buildCpp(name, 'endings.cc', [world, '-mexec-model=reactor', ...flags]);
 }
 
 /** Starts a node that ends with the test. */

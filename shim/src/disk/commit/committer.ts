@@ -275,6 +275,17 @@ export class Committer {
     return this.#commitOrUseReserve(this.#options.durability);
   }
 
+  /** Whether the end of this thread would lose changes that a write-back could keep. */
+  get needsWriteBack(): boolean {
+    const isStoring = this.#options.defersSyncs !== true && !this.#full && !this.failure;
+    return isStoring && (this.#isDirty || this.#running !== undefined);
+  }
+
+  /** Does now what the timer would do. A failure is kept for the next fsync. */
+  async writeBack(): Promise<void> {
+    if (this.needsWriteBack) await this.#commit('relaxed')?.catch(() => undefined);
+  }
+
   /** Takes the place of {@link sync} if the disk defers that, and returns whether it has. */
   deferSync(): boolean {
     if (this.#options.defersSyncs !== true || this.#full || this.failure !== undefined)

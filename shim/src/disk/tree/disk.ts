@@ -403,6 +403,16 @@ export class Disk extends FileData {
     await this.committer.sync();
   }
 
+  /** Whether the end of this thread would lose changes that {@link writeBack} could keep. */
+  get needsWriteBack(): boolean {
+    return this.committer.needsWriteBack;
+  }
+
+  /** Stores all changes, without making them survive a power loss. It never rejects. */
+  writeBack(): Promise<void> {
+    return this.committer.writeBack();
+  }
+
   /** Writes everything back, and empties the journal, which makes the next mount quick. Nothing else may use the disk. */
   async checkpoint(): Promise<void> {
     await this.flush();

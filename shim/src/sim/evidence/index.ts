@@ -4,7 +4,7 @@ import { GoEvidence } from '../go/evidence.ts';
 import type { ThreadStack } from '../result.ts';
 import { causeOfDeath, crashSignals } from './cause.ts';
 import { stdoutReader } from './stdio.ts';
-import { Throws } from './throws.ts';
+import { Throws } from '../../abi/throws.ts';
 
 const FIRST_PROCESS = 42;
 

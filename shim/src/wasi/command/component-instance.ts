@@ -28,8 +28,10 @@ import { Threads } from '../../abi/threads.ts';
 import { Turns } from '../../abi/turns.ts';
 import { valueType } from '../../abi/wasm-encoder.ts';
 import { resourceKinds } from '../../generated/lowers.ts';
+import type { ClosedFiles } from '../filesystem/closed-files.ts';
 import { attachHoles } from '../filesystem/holes.ts';
 import { PREVIEW_1, PROC_EXIT } from '../imports.ts';
+import type { LibraryCrash } from '../interfaces/crash.ts';
 import { ProgramError, type ComponentProgram } from '../program.ts';
 
 /** What a component's instances get from the run that they are part of. */
@@ -48,10 +50,13 @@ export interface ComponentHost {
   instantiated(instance: CoreInstance): void;
   /** Present if the component has interfaces of its own. */
   readonly page?: Page | undefined;
+  readonly closedFiles?: ClosedFiles | undefined;
 }
 
 /** The other side of a component's own interfaces. */
 export interface Page {
+  /** Only a library has this. */
+  readonly crash: LibraryCrash | undefined;
   lowerImport(name: string, type: FunctionType, side: Side, guest: Guest): Lower;
   lowerDrop(resource: HostResource, side: Side, guest: Guest): Lower;
   /** Calls a library's exports for the page, until one throws. */
@@ -82,6 +87,8 @@ export class ComponentInstance {
   readonly #callNames: ReadonlyMap<ComponentCall, string>;
   /** What lets a library's kernels write back their mappings, and take their signals. */
   readonly betweenCalls: WaitingFunction[] = [];
+  /** By component: what calls `std::terminate` in a C++ library whose exception is in flight. */
+  readonly #terminators = new Map<number, WaitingFunction>();
 
   constructor(program: ComponentProgram, host: ComponentHost) {
     this.#program = program;
@@ -151,6 +158,9 @@ export class ComponentInstance {
       const catchUp = instantiated.exports['backtab:between-calls'];
       if (typeof catchUp === 'function')
         this.betweenCalls.push(this.#whenWaiting(catchUp, instance.component));
+      const terminate = instantiated.exports['backtab:uncaught'];
+      if (typeof terminate === 'function')
+        this.#terminators.set(instance.component, this.#whenWaiting(terminate, instance.component));
       const start = this.#core.startOf(instance);
       if (start !== undefined)
         this.#initializers.push(this.#whenWaiting(start, instance.component));
@@ -173,7 +183,12 @@ export class ComponentInstance {
   async start(): Promise<WaitingFunction> {
     await this.instantiate();
     await this.initialize();
-    if (this.#program.run === undefined) return async () => await this.#host.page?.serve(this);
+    if (this.#program.run === undefined) {
+      return async () =>
+        await this.#host.page?.serve(this).catch(async (error: unknown) => {
+          throw await this.#terminate(error, this.#terminators.keys());
+        });
+    }
     const { core, component } = this.#program.run;
     const run = this.#core.function(core);
     const ending =
@@ -198,6 +213,21 @@ export class ComponentInstance {
       this.#whenWaiting(this.#core.function(fn), component);
     const postReturn = options.postReturn && enter(options.postReturn);
     return { side: this.#side(component, options), call: enter(core), postReturn };
+  }
+
+  /**
+   * Lets the C++ runtime report an exception that has left an export of one of these components.
+   *
+   * @returns the trap in which that ends; otherwise what was thrown
+   */
+  async #terminate(thrown: unknown, components: Iterable<number>): Promise<unknown> {
+    try {
+      if (thrown instanceof WebAssembly.Exception)
+        for (const component of components) await this.#terminators.get(component)?.();
+      return thrown;
+    } catch (trap) {
+      return trap;
+    }
   }
 
   #makeThreads(guest: Guest, component: number): Threads {
@@ -243,6 +273,7 @@ export class ComponentInstance {
     if (lowers.size === 0) return values;
     const { component } = instance;
     const wait = this.#threads[component]?.functions.get('wait');
+    this.#host.closedFiles?.wrap(lowers, this.#guest(component));
     const functions = makeTrampolines(lowers, this.#guest(component), wait);
     for (const [index, key] of keys) values[index] = functions.get(key);
     return values;
@@ -419,7 +450,8 @@ export class ComponentInstance {
         resume(result);
       } catch (error) {
         // Thrown on, it would run the destructors and handlers of the caller.
-        this.#trap(error);
+        const isException = error instanceof WebAssembly.Exception;
+        this.#trap(isException ? await this.#terminate(error, [callee.component]) : error);
         resume(ENDED);
       }
     };

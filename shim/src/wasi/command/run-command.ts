@@ -5,11 +5,12 @@ import { browserProblem } from '../../abi/browser-problem.ts';
 import { Suspensions } from '../../abi/suspensions.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
-import { reportTrap } from '../../abi/trap-report.ts';
+import { reportTrap, type Failure, type TrapReport } from '../../abi/trap-report.ts';
 import { lowerAll } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
 import type { Host } from '../../host/host.ts';
 import { ComponentInstance, type Page } from './component-instance.ts';
+import type { ClosedFiles } from '../filesystem/closed-files.ts';
 import { PROC_EXIT } from '../imports.ts';
 import { loadLayer } from '../layers.ts';
 import type { Outside } from '../outside.ts';
@@ -47,6 +48,8 @@ export interface RunOptions {
   readonly extension?: Extension | undefined;
   /** A component with interfaces of its own needs one. */
   readonly page?: Page | undefined;
+  /** Makes closes wait for the disk, unless the program has processes, and so preemption points. */
+  readonly closedFiles?: ClosedFiles | undefined;
   /** Learns which signals a program with processes catches. */
   readonly outside?: Outside | undefined;
   /** Kills the program: none of its code runs after the abort. */
@@ -178,6 +181,7 @@ class Run {
     const component = new ComponentInstance(program, {
       suspensions: this.#suspensions,
       page: this.#options.page,
+      closedFiles: processes ? undefined : this.#options.closedFiles,
       lower: (guest, memory) =>
         new Map([
           ...lowerAll(guest, memory, this.#world),
@@ -252,10 +256,11 @@ class Run {
     if (this.#outside) this.#outside.fatalSignal ??= signalOf(error);
     const sources = this.#store === undefined ? this.#guests : [this.#store];
     const cause = sources.find(({ trapCause }) => trapCause !== undefined)?.trapCause;
-    return {
-      kind: 'trap',
-      ...(await reportTrap(this.#host, { error, cause, thread }, this.#instances)),
-    };
+    const failure = { error, cause, thread };
+    const report = (of: Failure): Promise<TrapReport> =>
+      reportTrap(this.#host, of, this.#instances);
+    const crash = this.#options.page?.crash;
+    return { kind: 'trap', ...(await (crash ? crash.explain(failure, report) : report(failure))) };
   }
 
   /** WASI has only exit statuses, so the kernel of a C program has an export for its signal. */
@@ -271,6 +276,7 @@ class Run {
     this.#host.kernelLink?.attach(instance.exports);
     this.#instances.push(instance);
     this.#host.observer?.attach(instance.exports);
+    this.#options.page?.crash?.attach(instance.exports);
     this.#host.scheduler?.attach(instance.exports);
     this.#options.instantiated?.(instance);
     this.#host.debugger?.attach(instance);

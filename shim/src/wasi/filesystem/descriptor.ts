@@ -66,6 +66,8 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
 
   [Symbol.dispose](): void {
     this.#disk.release(this.#inode);
+    if ((this.#flags & DescriptorFlags.write) !== 0 && this.#inode.nlink !== 0)
+      this.#mount.closedFiles?.note(this.#disk);
   }
 
   // ---- data ----------------------------------------------------------------------------------
@@ -344,6 +346,7 @@ export class DiskDescriptor extends ExtendedDescriptor implements Descriptor {
       target.#checkWritable();
       if (exchanges) this.#disk.exchange(from.directory, from.name, to.directory, to.name);
       else this.#disk.rename(from.directory, from.name, to.directory, to.name);
+      this.#mount.closedFiles?.note(this.#disk);
     });
   }
 

@@ -9,6 +9,7 @@ import {
 import type { Datetime } from '../../generated/clocks.ts';
 import type { DescriptorStat, NewTimestamp } from '../../generated/filesystem.ts';
 import type { Host } from '../../host/host.ts';
+import type { ClosedFiles } from './closed-files.ts';
 import { typeOf } from './modes.ts';
 
 /** What a directory's size is reported as, as on ext4: one block. */
@@ -23,6 +24,7 @@ export interface MountPoint {
   readonly readOnly: boolean;
   /** Tells the mounts' inodes apart in metadata hashes. */
   readonly id: number;
+  readonly closedFiles?: ClosedFiles | undefined;
 }
 
 type TimeRange = Pick<MountPoint, 'hasSignedTimes'>;

@@ -21,6 +21,9 @@ import {
 import type { Clock } from '../../host/clock.ts';
 import type { ComponentInstance, Page } from '../command/component-instance.ts';
 import { ProgramError, type ComponentProgram } from '../program.ts';
+import type { ClosedFiles } from '../filesystem/closed-files.ts';
+import type { OutputSink } from '../standard-streams.ts';
+import { LibraryCrash } from './crash.ts';
 import { describeInterfaces } from './description.ts';
 import { lowerDrop, lowerImport } from './imports.ts';
 
@@ -31,6 +34,13 @@ export interface PageChannel {
   onmessage?: (message: CallMessage) => void;
   /** Has an idle library write back its mappings and take its signals. One that is in a call does that by itself. */
   catchUp?: () => Promise<void>;
+}
+
+/** What the calls need of their node. */
+export interface LinkedNode {
+  readonly clock: Clock;
+  readonly stderr: OutputSink;
+  readonly closedFiles: ClosedFiles | undefined;
 }
 
 type Request =
@@ -56,11 +66,11 @@ const destructorType: FunctionType = {
 export async function linkWithPage(
   program: ComponentProgram,
   channel: PageChannel,
-  clock: Clock,
+  node: LinkedNode,
   signal: AbortSignal,
 ): Promise<Page> {
   const description = describeInterfaces(program.own, program.run === undefined);
-  const link = new PageLink(program, channel, clock);
+  const link = new PageLink(program, channel, node);
   const answer = link.answerTo(LINK_ID).catch((error: unknown) => {
     throw error instanceof Trap ? new ProgramError(error.reason) : error;
   });
@@ -74,6 +84,8 @@ export async function linkWithPage(
 }
 
 class PageLink implements Page {
+  readonly crash: LibraryCrash | undefined;
+  readonly #closedFiles: ClosedFiles | undefined;
   readonly #own: ComponentProgram['own'];
   readonly #post: PostCall;
   /** The program's calls that wait for the page, by id. */
@@ -90,8 +102,10 @@ class PageLink implements Page {
   #pauseMs = SHORTEST_PAUSE_MS;
   #isCatchUpDue = false;
 
-  constructor({ own }: ComponentProgram, channel: PageChannel, clock: Clock) {
-    this.#clock = clock;
+  constructor({ own, run }: ComponentProgram, channel: PageChannel, node: LinkedNode) {
+    this.crash = run === undefined ? new LibraryCrash(node.clock, node.stderr) : undefined;
+    this.#closedFiles = node.closedFiles;
+    this.#clock = node.clock;
     this.#own = own;
     this.#post = channel.post;
     channel.onmessage = (message) => this.#receive(message);
@@ -204,7 +218,10 @@ class PageLink implements Page {
     // A thread that is moving to another stack counts as running, for a few microtasks.
     const isAway = (): boolean => component.isOnOtherThread;
     return async (args) => {
+      const writing = this.#closedFiles?.beforeCall(lifted);
+      if (writing !== undefined) await writing;
       while (isAway()) await Promise.resolve();
+      this.crash?.stderr.clear();
       side.memory.renew();
       const flat = lowerArguments(side, params, args);
       const loans = side.handles.takeLoans();

@@ -1,11 +1,14 @@
 /** Where C++ exceptions were thrown. sdk/runtime/terminate.cc is the other end. */
-import { generatedModule } from '../../abi/generated-modules.ts';
-import { ModuleBuilder } from '../../abi/module-builder.ts';
-import { getParams, op, valueType } from '../../abi/wasm-encoder.ts';
-import { OWN_FRAME } from '../../abi/wasm-stack.ts';
+import { generatedModule } from './generated-modules.ts';
+import { ModuleBuilder } from './module-builder.ts';
+import { getParams, op, valueType } from './wasm-encoder.ts';
+import { OWN_FRAME } from './wasm-stack.ts';
 
 /** How many throws are kept for one address. All but the first throw of an object are rethrows. */
 const THROWS_PER_OBJECT = 16;
+
+/** How many addresses are kept. A library runs for long, and its heap keeps finding new ones. */
+const MOST_ADDRESSES = 1024;
 
 const RETHROW = /__cxa_rethrow/;
 
@@ -17,6 +20,12 @@ export class Throws {
   /** Of the exception with which `std::terminate` was called. */
   #fatal: History = [];
   #last: History = [];
+  readonly #mayCapture: () => boolean;
+
+  /** @param mayCapture - asked at each throw. Its place stays unknown if the answer is no. */
+  constructor(mayCapture = () => true) {
+    this.#mayCapture = mayCapture;
+  }
 
   attach({ 'backtab:throws': slot, __indirect_function_table: table }: WebAssembly.Exports): void {
     if (typeof slot !== 'function' || !(table instanceof WebAssembly.Table)) return;
@@ -25,7 +34,8 @@ export class Throws {
     const note = (depth: number, object: number): void => {
       const history = histories.get(object) ?? [];
       if (depth > 0) {
-        this.#last = [...history, new Error()].slice(-THROWS_PER_OBJECT);
+        this.#last = this.#mayCapture() ? [...history, new Error()].slice(-THROWS_PER_OBJECT) : [];
+        if (histories.size === MOST_ADDRESSES && !histories.has(object)) histories.clear();
         histories.set(object, this.#last);
         inFlight.set(depth, this.#last);
       } else {
