@@ -9,6 +9,7 @@ import { makeTrampolines, type Lower } from '../../abi/trampolines.ts';
 import type { CoreInstance } from '../../abi/trap-details.ts';
 import { lowerAll, resourceKinds } from '../../generated/lowers.ts';
 import type { World } from '../../generated/world.ts';
+import type { ClosedFiles } from '../filesystem/closed-files.ts';
 import { explainImport, isPreview1, PROC_EXIT } from '../imports.ts';
 import { loadLayer } from '../layers.ts';
 import type { Preview1 } from '../p1/index.ts';
@@ -21,6 +22,7 @@ const RUN_EXPORT = /^wasi:cli\/run@0\.2\.\d+#run$/;
 export interface ModuleHost {
   readonly world: World;
   readonly suspensions: Suspensions;
+  readonly closedFiles: ClosedFiles | undefined;
   /** Makes the `proc_exit` of modules that have preview 1's adapter among them. */
   procExit(guest: Guest): Lower;
   /** Takes each instance of a core module before any of its code runs. */
@@ -92,6 +94,7 @@ export class ModuleInstance {
   ): Promise<WebAssembly.Instance> {
     const memory = new GuestMemory(encoding);
     const wanted = this.#wantedLowers(guest, module, memory);
+    this.#host.closedFiles?.wrap(wanted, guest);
     const functions = makeTrampolines(wanted, guest);
     const imports: CoreImports = {};
     for (const { module: from, name } of WebAssembly.Module.imports(module)) {

@@ -243,6 +243,7 @@ class Run {
     this.#modules = new ModuleInstance({
       world: this.#world,
       suspensions: this.#suspensions,
+      closedFiles: this.#options.closedFiles,
       procExit: (guest) => this.#procExit(guest),
       instantiated: (instance) => this.#instantiated(instance),
     });
