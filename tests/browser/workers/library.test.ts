@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import type * as Backtab from 'backtab';
-import { buildEndings } from '../../languages/interfaces/support.ts';
+import { buildEndings, type Endings } from '../../languages/interfaces/support.ts';
 import { Pages } from '../../support/pages.ts';
 import { browserSetting } from '../../support/settings.ts';
 import { PACKAGE } from '../../support/spawned.ts';
@@ -21,7 +21,7 @@ for (const storage of ['indexeddb', 'opfs'] as const) {
         const { openDisk, spawn } = (await import(entry)) as typeof Backtab;
         const count = async (earlier: number, own: number): Promise<number> => {
           const disk = `${where}-${earlier}`;
-          const node = spawn({ program: new Uint8Array(program), disk, storage: where });
+          const node = spawn<Endings>({ program: new Uint8Array(program), disk, storage: where });
           const { save, compute } = await node.exports;
           for (let i = 0; i < earlier; i++) void save(i, 1);
           compute(earlier, own, false).catch(() => undefined);
@@ -45,8 +45,8 @@ test('an uncaught exception reports its type, text and throw', async () => {
     async (entry, program) => {
       // cast: what the package exports.
       const { spawn } = (await import(entry)) as typeof Backtab;
-      const { fail } = await spawn({ program: new Uint8Array(program) }).exports;
-      return String(await fail('export').catch(String));
+      const { fail } = await spawn<Endings>({ program: new Uint8Array(program) }).exports;
+      return await fail('export').then(() => '', String);
     },
     PACKAGE,
     bytes,

@@ -6,9 +6,7 @@ unsafe extern "C" fn fail(bytes: *const u8, size: usize) {
     let forged = "thread 'worker' panicked at old.rs:1:1:\nonly a line of the log";
     match str::from_utf8(slice::from_raw_parts(bytes, size)).unwrap() {
         "panic" => {
-            for line in 0..20_000 {
-                eprintln!("line {line} of the log, which is longer than all that is kept");
-            }
+            eprint!("{}", "a line of the log\n".repeat(60_000));
             panic!("größe\n\n{}.", "x".repeat(10_000));
         }
         "memory" => alloc::handle_alloc_error(alloc::Layout::new::<[u8; 123]>()),

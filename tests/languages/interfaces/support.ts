@@ -41,6 +41,13 @@ export async function buildLibrary(name: string, ...flags: string[]): Promise<st
   return buildCpp(name, 'library.cc', [world, '-mexec-model=reactor', ...flags]);
 }
 
+/** The functions of endings.wit, as `jco types` declares them. */
+export interface Endings {
+  readonly fail: (how: string) => void;
+  readonly save: (first: number, count: number) => void;
+  readonly compute: (first: number, count: number, renames: boolean) => void;
+}
+
 /** Builds endings.cc as a library. */
 export async function buildEndings(name: string, ...flags: string[]): Promise<string> {
   const world = await worldObject(name, 'endings.wit', 'endings');

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import type { Node } from 'backtab';
 import { useCompiler } from '../../support/languages.ts';
 import { runOk } from '../../support/sdk.ts';
 import { checkLibrary, filesAfter } from '../interfaces/closed-files.ts';
-import { directory, start, worldObject } from '../interfaces/support.ts';
+import { directory, start, worldObject, type Endings } from '../interfaces/support.ts';
 
 useCompiler('rust');
 
@@ -32,7 +33,8 @@ const stripped = await build('stripped', ...library, '-O', '-Clto', '-Cstrip=sym
 async function rejection(t: TestContext, program: string, ...calls: string[]): Promise<string> {
   const node = start(t, { program });
   void node.stderr.pipeTo(new WritableStream());
-  const { fail } = await node.exports;
+  // cast: the program implements endings.wit.
+  const { fail } = await (node as Node<Endings>).exports;
   const message = await Promise.all(calls.map((how) => fail(how))).then(() => '', String);
   assert.ok(message.endsWith((await node.exited).message ?? '?'), message);
   return message;

@@ -65,7 +65,7 @@ export class ClosedFiles {
       ...lower,
       begin: (...args) => after(begin(...args)),
       end: (...args) => {
-        const call: unknown = args.at(-1);
+        const call: unknown = args[lower.params.length];
         const isWrittenBack = call instanceof WaitingCall && call.sink === this;
         return isWrittenBack || end === undefined ? DONE : after(end(...args));
       },

@@ -5,7 +5,7 @@ import type { OutputSink } from '../standard-streams.ts';
 const KEPT_BYTES = 256 * 1024;
 
 /** Where the message of each runtime begins, and the functions that are on the stack when it is fatal. */
-const MESSAGES = [
+const fatalMessages = [
   {
     // A panic that leaves an `extern "C"` function is followed by a second one, which adds nothing.
     start: /thread '.*' (\(\d+\) )?panicked at (?!.*\npanic in a function that cannot unwind\n)/g,
@@ -66,9 +66,9 @@ export class FatalOutput implements OutputSink {
    */
   messageFor(frames: readonly string[]): string | undefined {
     const text = new TextDecoder().decode(this.#bytes.subarray(0, this.#length));
-    const starts = MESSAGES.filter(
-      ({ frame }) => frames.length === 0 || frames.some((name) => frame.test(name)),
-    ).flatMap(({ start }) => [...text.matchAll(start)].at(-1)?.index ?? []);
+    const starts = fatalMessages
+      .filter(({ frame }) => frames.length === 0 || frames.some((name) => frame.test(name)))
+      .flatMap(({ start }) => [...text.matchAll(start)].at(-1)?.index ?? []);
     if (starts.length === 0) return undefined;
     return text
       .slice(Math.max(...starts))
