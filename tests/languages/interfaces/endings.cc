@@ -40,7 +40,7 @@ int main() { Compute(0, 3, true); }
   for (int i = 0; i < times; ++i) {
     try {
       throw std::logic_error("caught");
-    } catch (const std::exception&) {
+    } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch)
     }
   }
 }
@@ -48,7 +48,7 @@ int main() { Compute(0, 3, true); }
 [[gnu::noinline]] int Recurse(volatile char* outer) {
   volatile char frame[4096];
   frame[0] = outer[0];
-  return frame[0] == 0 ? Recurse(frame) + frame[1] : 0;
+  return frame[0] == 0 ? Recurse(frame) + frame[0] : 0;
 }
 
 namespace {
