@@ -317,8 +317,11 @@ const browser = [
   ),
   node(
     'interfaces',
-    { needs, seconds: 10 },
-    slow('tests/languages/interfaces/*', 'shim/src/{abi,interfaces}'),
+    { needs, seconds: 20 },
+    slow(
+      'tests/languages/interfaces/*',
+      'shim/src/{abi,disk/commit,interfaces,wasi} sdk/{driver,kernel,runtime}',
+    ),
     basic('tests/languages/interfaces/library', 'shim/src/{abi,interfaces}'),
   ),
   node(

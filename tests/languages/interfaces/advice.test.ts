@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { componentEmbed, parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { drivers, root, run, runOk } from '../../support/sdk.ts';
-import { component, directory, start } from './support.ts';
-import { worldOf } from './world.ts';
+import { component, directory, start, worldObject } from './support.ts';
 
 const witSource = 'package test:sums; world sums { export add: func(a: s32, b: s32) -> s32; }';
 const BOTH_WAYS = /declare its functions in a WIT world .* with a main function/;
@@ -60,7 +59,7 @@ test('a reactor without a world is told of both ways, and each of them works', a
   const { stderr } = await run(join(root, 'backtab'), ['check', program]);
   assert.match(stderr, /is a program, and this command checks only the libraries of Python/);
 
-  const world = await worldOf(write('sums.wit', witSource), 'sums');
+  const world = await worldObject('sums-world', write('sums.wit', witSource), 'sums');
   // The exports of a library begin while `main` runs, and the node ends when that returns.
   const library = ['-mexec-model=reactor', '-Dmain=unused', world];
   assert.equal(await link(...library), '');

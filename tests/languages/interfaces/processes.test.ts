@@ -7,10 +7,9 @@ import { test, type TestContext } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ComponentError, type SpawnOptions } from 'backtab';
 import { drivers, runOk } from '../../support/sdk.ts';
-import { directory, start } from './support.ts';
-import { worldOf } from './world.ts';
+import { directory, start, worldObject } from './support.ts';
 
-const world = await worldOf(join(import.meta.dirname, 'processes.wit'), 'command');
+const world = await worldObject('world', 'processes.wit', 'command');
 const object = join(directory, 'processes.o');
 const source = join(import.meta.dirname, 'processes.c');
 await runOk(drivers.cc, ['-O1', '-Wall', '-Werror', '-D_GNU_SOURCE', '-c', source, '-o', object]);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { after, type TestContext } from 'node:test';
 import { componentEmbed, componentNew, parse } from '@bytecodealliance/jco-transpile/wasm-tools';
 import { spawn, type Node, type SpawnOptions } from 'backtab';
@@ -74,10 +74,14 @@ export async function echoing(definitions: string[], signatures: string[][]): Pr
 
 export const libraryWit = readFileSync(join(import.meta.dirname, 'library.wit'), 'utf8');
 
-/** Makes the object file that gives a component a world of a WIT file in this folder. */
+/** Makes the object file that gives a component a world of a WIT file, whose path is relative to this folder. */
 export async function worldObject(name: string, wit: string, world: string): Promise<string> {
   const [source, object] = [join(directory, `${name}.s`), join(directory, `${name}.o`)];
-  const embed = [join(root, 'sdk/link/component-type.mjs'), join(import.meta.dirname, wit), world];
+  const embed = [
+    join(root, 'sdk/link/component-type.mjs'),
+    resolve(import.meta.dirname, wit),
+    world,
+  ];
   writeFileSync(source, (await runOk(process.execPath, embed)).stdout);
   await runOk(drivers.cxx, ['-c', source, '-o', object]);
   return object;
