@@ -37,34 +37,43 @@ export interface Callee {
   readonly postReturn: ((...results: CoreValue[]) => unknown) | undefined;
 }
 
+/** Where a caller cannot take the canonical ABI's rules. */
+export interface CallerTraits {
+  /**
+   * A caller with threads lends handles only while the arguments are lifted, because the kernel's threads
+   * drop pollables that another thread is polling.
+   */
+  readonly hasThreads?: () => boolean;
+  /** The `realloc` of preview 1's adapter cannot grow a block, so each string gets one of its exact size. */
+  readonly isAdapter?: boolean;
+}
+
 /**
  * Makes the function that a component imports to call another.
  *
  * @param caller - the component that calls, with the memory of the import's options.
  * @param provider - the one that is called, with the memory of the function's options.
- * @param hasThreads - whether the caller has threads. Then it lends handles only while the arguments
- *   are lifted, because the kernel's threads drop pollables that another thread is polling.
  */
 export function makeComponentCall(
   type: FunctionType,
   caller: Side,
   provider: Side,
   { call, postReturn }: Callee,
-  hasThreads = (): boolean => false,
+  { hasThreads, isAdapter = false }: CallerTraits = {},
 ): (...args: CoreValue[]) => Promise<CoreValue | undefined> {
   const params: ValueType = { kind: 'record', fields: type.params };
   const { result } = type;
   const resultInMemory = result !== undefined && flatten(result).length > 1;
   const keepsEncoding = caller.memory.encoding !== 'utf8' || provider.memory.encoding !== 'utf8';
   const fromCaller = keepsEncoding ? { ...caller, keepsEncoding } : caller;
-  const fromProvider = keepsEncoding ? { ...provider, keepsEncoding } : provider;
+  const fromProvider = keepsEncoding && !isAdapter ? { ...provider, keepsEncoding } : provider;
 
   return async (...args) => {
     caller.memory.renew();
     provider.memory.renew();
     const values = liftPassed(fromCaller, params, args, MAX_FLAT_PARAMS);
     const lent = caller.handles.takeLent();
-    const endsEarly = lent.length > 0 && hasThreads();
+    const endsEarly = lent.length > 0 && hasThreads?.() === true;
     if (endsEarly) caller.handles.endLending(lent);
     const lowered = lowerArguments(provider, params, values);
     const loans = provider.handles.takeLoans();

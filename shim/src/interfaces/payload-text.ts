@@ -4,11 +4,11 @@ const MAX_DEPTH = 4;
 const MAX_LENGTH = 200;
 const OMITTED = '…';
 
-/** The payload as JavaScript would write it, shortened. `undefined` if it is absent, or an object such as a resource. */
+/** The payload's values, shortened. `undefined` if it is absent, or an object such as a resource. */
 export function payloadText(payload: unknown): string | undefined {
   const text = payload === undefined ? OMITTED : textOf(payload, MAX_DEPTH);
   if (text === OMITTED) return undefined;
-  return text.length > MAX_LENGTH ? text.slice(0, MAX_LENGTH) + OMITTED : text;
+  return text.length > MAX_LENGTH ? text.slice(0, MAX_LENGTH).toWellFormed() + OMITTED : text;
 }
 
 function textOf(value: unknown, depth: number): string {
@@ -22,7 +22,10 @@ function textOf(value: unknown, depth: number): string {
   }
   // A plain object of any realm inherits from one object at most.
   if (Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) !== null) return OMITTED;
-  return `{ ${joined(Object.entries(value), ([key, item]) => `${key}: ${textOf(item, depth - 1)}`)} }`;
+  const fields = Object.entries(Object.getOwnPropertyDescriptors(value));
+  // A getter belongs to a resource's object, and may throw.
+  if (fields.some(([, field]) => !('value' in field))) return OMITTED;
+  return `{ ${joined(fields, ([key, field]) => `${key}: ${textOf(field.value, depth - 1)}`)} }`;
 }
 
 /** Stops where the text is cut anyway, since a list may have millions of items. */

@@ -80,7 +80,7 @@ export type Passed<Type, Own, Way extends Direction> = Type extends Plain
         | readonly (readonly [Key, Passed<Item, Own, Way>])[]
       : [Key, Passed<Item, Own, Way>][]
     : Type extends (...args: infer Args) => infer Result
-      ? PageFunction<Parts<Args, Own, 'received'>, Passed<Result, Own, 'sent'>, HasObject<Args>>
+      ? PageFunction<Parts<Args, Own, 'received'>, Passed<Result, Own, Way>, HasObject<Args>>
       : true extends IsOneOf<Type, Own>
         ? Members<Type, Own> & Disposing
         : { [Key in keyof Type]: Passed<Type[Key], Own, Way> };

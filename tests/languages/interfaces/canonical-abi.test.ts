@@ -178,3 +178,28 @@ test('transcoding calls realloc as specified, and checks each result', async (t)
     await assert.rejects((await start(t, { program }).exports).run(), /513 is not aligned/);
   }
 });
+
+test("preview 1's adapter, whose realloc cannot grow a block, gets a transcoded string in one", async (t) => {
+  const program = await parse(`(component
+    (component $provider
+      (core module $m (memory (export "memory") 1) (data (i32.const 0) "\\08\\00\\00\\00\\02\\00\\00\\00a\\00\\e9\\00")
+        (func (export "f") (result i32) i32.const 0))
+      (core instance $i (instantiate $m))
+      (func (export "f") (result string) (canon lift (core func $i "f") string-encoding=utf16 (memory (core memory $i "memory")))))
+    (component $adapted
+      (import "f" (func $f (result string)))
+      (core module $libc (memory (export "memory") 1)
+        (func (export "cabi_import_realloc") (param $old i32) (param i32 i32 i32) (result i32)
+          (if (local.get $old) (then unreachable)) i32.const 64))
+      (core instance $i (instantiate $libc))
+      (core func $f (canon lower (func $f) (memory (core memory $i "memory")) (realloc (core func $i "cabi_import_realloc"))))
+      (core module $m (import "" "f" (func $f (param i32)))
+        (func (export "run") (result i32) (call $f (i32.const 8)) i32.const 8))
+      (core instance $m (instantiate $m (with "" (instance (export "f" (func $f))))))
+      (func (export "run") (result string) (canon lift (core func $m "run") (memory (core memory $i "memory")))))
+    (instance $provider (instantiate $provider))
+    (instance $adapted (instantiate $adapted (with "f" (func $provider "f"))))
+    (export "run" (func $adapted "run")))`);
+  const { run } = await start(t, { program }).exports;
+  assert.equal(await run(), 'aé');
+});

@@ -126,7 +126,12 @@ test("an error's message shows its payload", async (t) => {
 
 test('a given message stays, and any payload makes an error', () => {
   assert.equal(new ComponentError(404, 'not found').message, 'not found');
-  for (const payload of [undefined, new Date(), () => 1])
+  const closed = {
+    get size() {
+      throw new Error('closed');
+    },
+  };
+  for (const payload of [undefined, new Date(), () => 1, closed])
     assert.equal(new ComponentError(payload).message, 'see error.payload');
   const cycle: unknown[] = [];
   cycle.push(cycle);

@@ -455,7 +455,11 @@ export class ComponentInstance {
           postReturn:
             (postReturn && this.#threads[callee.component]?.borrowing(postReturn)) ?? postReturn,
         },
-        () => this.#guest(component).hasThreads,
+        {
+          hasThreads: () => this.#guest(component).hasThreads,
+          isAdapter:
+            options.realloc?.kind === 'export' && options.realloc.name === 'cabi_import_realloc',
+        },
       );
     };
     const run = async (args: CoreValue[], resume: (result: unknown) => void): Promise<void> => {
