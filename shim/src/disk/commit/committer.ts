@@ -277,7 +277,8 @@ export class Committer {
 
   /** Whether the end of this thread would lose changes that a write-back could keep. */
   get needsWriteBack(): boolean {
-    const isStoring = this.#options.defersSyncs !== true && !this.#full && !this.failure;
+    const hasRoom = !this.#full || this.#mayUseReserve;
+    const isStoring = this.#options.defersSyncs !== true && hasRoom && !this.failure;
     return isStoring && (this.#isDirty || this.#running !== undefined);
   }
 

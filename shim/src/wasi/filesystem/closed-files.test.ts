@@ -55,6 +55,20 @@ test('a call waits for a commit in flight, and goes on if that fails', async () 
   assert.equal(closedFiles.beforeCall(compute), undefined);
 });
 
+test('a commit that is held back delays one call, and no other until it ends', async () => {
+  const { host, store, closedFiles, close } = await open();
+  store.holds = true;
+  close();
+  const waiting = closedFiles.beforeCall(save);
+  await host.advance(2000, setImmediate);
+  await waiting;
+  close();
+  assert.equal(closedFiles.beforeCall(compute), undefined);
+  await store.end();
+  await setImmediate();
+  assert.notEqual(closedFiles.beforeCall(compute), undefined);
+});
+
 test('a disk in memory gets no commits', async () => {
   assert.equal(await (await open({ defersSyncs: true })).commitsOf(10, save), 0);
 });

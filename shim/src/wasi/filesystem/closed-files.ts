@@ -5,11 +5,11 @@
 import { DONE, type Guest, WaitingCall } from '../../abi/guest.ts';
 import type { Lower } from '../../abi/trampolines.ts';
 import type { Disk } from '../../disk/index.ts';
-import type { Clock } from '../../host/clock.ts';
+import { within, type Clock } from '../../host/clock.ts';
 
 /** The functions that close or rename a file, in WASI 0.2 and in preview 1. */
 const CLOSING =
-  /#(\[resource-drop\]descriptor|\[method\]descriptor\.rename-at|fd_close|path_rename)$/;
+  /#(\[resource-drop\]descriptor|\[method\]descriptor\.rename-at|fd_close|fd_renumber|path_rename)$/;
 
 /** A token bucket limits the waits, because a commit can take a hundred times as long as a close. */
 const BURST_MS = 100;
@@ -17,6 +17,9 @@ const SHARE_OF_TIME = 0.02;
 /** The least and the most that one commit is charged, so that a burst has 10 to 100 of them. */
 const LEAST_CHARGE_MS = 1;
 const MOST_CHARGE_MS = 10;
+
+/** A reader of the disk or a full quota can hold a commit back for long, and a close must not hang then. */
+const LONGEST_WAIT_MS = 2000;
 
 /** The files that one program has closed or renamed, and that may not be stored yet. */
 export class ClosedFiles {
@@ -26,6 +29,8 @@ export class ClosedFiles {
   readonly #called = new Set<object>();
   #budgetMs = BURST_MS;
   #refilledAt = 0;
+  /** Whether a write-back has outlasted its wait, and has not ended yet. */
+  #isStalled = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -49,9 +54,13 @@ export class ClosedFiles {
    */
   beforeCall(exported: object): Promise<void> | undefined {
     const writing = this.#writeBackWithinBudget();
-    if (this.#disks.size === 0 || this.#called.has(exported)) return writing;
+    if (!this.#isDue || this.#called.has(exported)) return writing;
     this.#called.add(exported);
     return this.#writeBack();
+  }
+
+  get #isDue(): boolean {
+    return this.#disks.size > 0 && !this.#isStalled;
   }
 
   #waiting(lower: Lower, guest: Guest): Lower {
@@ -73,7 +82,7 @@ export class ClosedFiles {
   }
 
   #writeBackWithinBudget(): Promise<void> | undefined {
-    if (this.#disks.size === 0) return undefined;
+    if (!this.#isDue) return undefined;
     const start = this.#clock.now();
     const earnedMs = (start - this.#refilledAt) * SHARE_OF_TIME;
     const budgetMs = Math.min(BURST_MS, this.#budgetMs + earnedMs);
@@ -90,6 +99,9 @@ export class ClosedFiles {
   async #writeBack(): Promise<void> {
     const disks = [...this.#disks];
     this.#disks.clear();
-    await Promise.all(disks.map((disk) => disk.writeBack()));
+    const writing = Promise.all(disks.map((disk) => disk.writeBack()));
+    if ((await within(this.#clock, LONGEST_WAIT_MS, writing)) !== undefined) return;
+    this.#isStalled = true;
+    void writing.then(() => (this.#isStalled = false));
   }
 }
