@@ -1115,7 +1115,7 @@ const ofPackages = [
     release('tests/packages/npm/release-upgrade', `${DISK} ${WASI} ${SERVERS}`, {
       ports: ['redis'],
     }),
-    release('tests/sim/format-1/*', SIMULATOR, { ofCheckout }),
+    release('tests/sim/format-1/*', `${SIMULATOR} ${DISK} ${NET} ${WASI}`, { ofCheckout }),
   ),
   node(
     'dist',

@@ -128,7 +128,7 @@ for (const backend of ['qjs', 'starlingmonkey']) {
       export const api = { Counter, greet: (name) => 'hej ' + new Label(name).text() };`;
     writeFileSync(join(directory, 'script.wit'), wit);
     writeFileSync(join(directory, 'script.js'), source);
-    const args = `componentize script.js --wit script.wit --backend ${backend} --out script.wasm`;
+    const args = `componentize script.js --wit ${join(directory, 'script.wit')} --backend ${backend} --out script.wasm`;
     const jco = join(root, 'node_modules/.bin/jco');
     await runOk(process.execPath, [jco, ...args.split(' ')], { cwd: directory });
     function Label(name: string): object {

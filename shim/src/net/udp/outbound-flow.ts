@@ -119,6 +119,8 @@ export class OutboundFlow {
 
   /** A second has passed. */
   tick(): void {
+    // A simulated flow has no receiver, and reading the clock there would change recorded failures.
+    if (this.#receiver === undefined) return;
     this.#noteAwake();
     if (this.#stalledTicks === undefined) return;
     // A probe or its report may have been lost. Probes queue too, so their intervals double.
