@@ -7,6 +7,7 @@ import { transpileBytes } from '@bytecodealliance/jco-transpile';
 import { testSeeds } from '../../support/random.ts';
 import { root, run, runOk } from '../../support/sdk.ts';
 import { roundsSetting } from '../../support/settings.ts';
+import { jco as currentJco } from '../http/components.ts';
 import { RandomTypes } from './random-types.ts';
 import { component, directory, echoing, libraryWit, start } from './support.ts';
 
@@ -128,9 +129,8 @@ for (const backend of ['qjs', 'starlingmonkey']) {
       export const api = { Counter, greet: (name) => 'hej ' + new Label(name).text() };`;
     writeFileSync(join(directory, 'script.wit'), wit);
     writeFileSync(join(directory, 'script.js'), source);
-    const args = `componentize script.js --wit ${join(directory, 'script.wit')} --backend ${backend} --out script.wasm`;
-    const jco = join(root, 'node_modules/.bin/jco');
-    await runOk(process.execPath, [jco, ...args.split(' ')], { cwd: directory });
+    const args = `componentize script.js --wit script.wit --backend ${backend} --out script.wasm`;
+    await runOk(process.execPath, [await currentJco(), ...args.split(' ')], { cwd: directory });
     function Label(name: string): object {
       return { text: () => name.toUpperCase() };
     }
