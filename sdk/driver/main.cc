@@ -513,15 +513,13 @@ class Driver {
   int LinkForProcesses(const std::vector<std::string>& arguments, const std::string& messages) {
     const int status = RunLinker(WithStubs(arguments, configuration_.runtime), messages);
     if (status != 0) return status;
-    const Imports imports = ImportsOf(ReadFile(LinkerOption(arguments, "-o")).value_or(""));
-    if (!imports.has_any) return 0;
-    if (imports.unavailable.empty()) {
-      has_kernel_and_stubs_ = true;
-      return RunLinker(WithKernelAndStubs(arguments, configuration_.runtime), messages);
-    }
-    reason_against_processes_ =
-        "it imports " + imports.unavailable + ", which a program with processes cannot call";
-    return RunLinker(arguments, messages);
+    const std::string module = ReadFile(LinkerOption(arguments, "-o")).value_or("");
+    if (!ImportsOf(module).has_any) return 0;
+    const std::string map = ReadFile(LinkerOption(arguments, "-Map")).value_or("");
+    reason_against_processes_ = ReasonAgainstStubs(arguments, configuration_.runtime, module, map);
+    if (!reason_against_processes_.empty()) return RunLinker(arguments, messages);
+    has_kernel_and_stubs_ = true;
+    return RunLinker(WithKernelAndStubs(arguments, configuration_.runtime), messages);
   }
 
   // Adds to `arguments` what the linker leaves out of a program, although GNU ld would not.

@@ -58,6 +58,18 @@ class SectionFilter : ModuleReader {
   Section names_{};
 };
 
+class CodeChecker : ModuleReader {
+ public:
+  explicit CodeChecker(std::string_view module) : ModuleReader(module) {}
+
+  bool KnowsAllInstructions() { return ReadModule(); }
+
+ private:
+  void ReadSection(const Section& section) override {
+    if (section.id == kCode) ReadCode();
+  }
+};
+
 std::string WithSection(std::string_view component, std::string_view name,
                         std::string_view content) {
   std::string header;
@@ -107,6 +119,22 @@ std::vector<std::string> WithKernelAndStubs(std::vector<std::string> arguments,
 }
 
 Imports ImportsOf(std::string_view module) { return SectionFilter(module).imports(); }
+
+std::string ReasonAgainstStubs(const std::vector<std::string>& arguments,
+                               const std::string& runtime, std::string_view module,
+                               std::string_view link_map) {
+  const std::string unavailable = ImportsOf(module).unavailable;
+  if (!unavailable.empty())
+    return "it imports " + unavailable + ", which a program with processes cannot call";
+  // The rewrite for fork needs tail calls, which the hosts that the option is for may lack.
+  if (std::ranges::count(arguments, runtime + "/plain_exit.o") > 0)
+    return "it has imports of its own and is linked with --plain-exit";
+  if (Symbols(module, link_map).FindFunction("__with_continuation") &&
+      !CodeChecker(module).KnowsAllInstructions()) {
+    return "it has an instruction that the rewrite for fork does not know";
+  }
+  return "";
+}
 
 std::vector<std::string> SharedKernelCommand(const Configuration& configuration,
                                              const std::string& output, const std::string& map) {

@@ -47,6 +47,12 @@ struct Imports {
 };
 Imports ImportsOf(std::string_view module);
 
+// Why the command with imports of its own that the linker's `arguments` make cannot have processes;
+// or empty. `module` and `link_map` are those of its link with stubs.
+std::string ReasonAgainstStubs(const std::vector<std::string>& arguments,
+                               const std::string& runtime, std::string_view module,
+                               std::string_view link_map);
+
 // The command that links a shared kernel, and what is left to do in its core module.
 std::vector<std::string> SharedKernelCommand(const Configuration& configuration,
                                              const std::string& output, const std::string& map);

@@ -25,19 +25,23 @@ size_t MemorySize() {
 size_t SpareMemoryBegin() {
   const auto linked = reinterpret_cast<uintptr_t>(&__heap_base);
   const uintptr_t begin = backtab_layout != nullptr ? backtab_layout()->heap_begin : linked;
-  // NOLINTNEXTLINE(performance-no-int-to-ptr)
-  if (begin != linked) card_table = reinterpret_cast<uint8_t*>(begin - kLargeCards.table_size());
+  if (begin == linked) return begin;
+  auto* const end = reinterpret_cast<uint8_t*>(begin);  // NOLINT(performance-no-int-to-ptr)
+  uint64_t signature = 0;
+  std::memcpy(&signature, end - sizeof signature, sizeof signature);
+  if (signature == kSmallCards.signature) card_format = kSmallCards;
+  card_table = end - card_format.table_size();
   return begin;
 }
 
 size_t SpareMemoryEnd() {
   return reinterpret_cast<uintptr_t>(&__heap_end) +
-         (card_table != nullptr ? kLargeCards.table_size() : 0);
+         (card_table != nullptr ? card_format.table_size() : 0);
 }
 
 void MarkCards(uintptr_t address, size_t size) {
   if (card_table == nullptr || size == 0) return;
-  std::memset(card_table + (address >> kLargeCards.bits), 1, (size >> kLargeCards.bits) + 1);
+  std::memset(card_table + (address >> card_format.bits), 1, (size >> card_format.bits) + 1);
 }
 
 bool GrowMemory(size_t size) {

@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "gate/card_table.h"
+
 namespace kernel::host {
 
 // The unit in which memory grows.
@@ -24,8 +26,10 @@ size_t MemorySize();
 size_t SpareMemoryBegin();
 size_t SpareMemoryEnd();
 
-// The table of kLargeCards (gate/card_table.h), or null. SpareMemoryBegin sets it.
+// The card table, or null, and its format. SpareMemoryBegin sets them. A command with imports of
+// its own has small cards if it could fork on a shared kernel.
 inline constinit uint8_t* card_table = nullptr;
+inline constinit CardFormat card_format = kLargeCards;
 
 // Marks a range for writes that pass no barrier, such as the host's.
 void MarkCards(uintptr_t address, size_t size);

@@ -18,7 +18,10 @@ constinit PageSet changed_pages;
 size_t PageNumber(uintptr_t address) { return (address - host::MemoryStart()) / kPageSize; }
 
 // All other uses of pages mark them, so those without a mark are zero.
-CardMarks OwnMarks() { return {reinterpret_cast<uintptr_t>(host::card_table)}; }
+CardMarks OwnMarks() { return {reinterpret_cast<uintptr_t>(host::card_table), host::card_format}; }
+
+// A small card is less than a page.
+Range PagesAround(Range range) { return {range.begin & ~(kPageSize - 1), WholePages(range.end)}; }
 
 }  // namespace
 
@@ -36,7 +39,8 @@ PageHandle PageHandle::At(UserAddress address) { return {nullptr, address}; }
 
 void PageHandle::Commit(size_t at, size_t size) const {
   OwnMarks().ForEachMarked({start + at, start + at + size}, [](Range part) {
-    page_allocator::Commit(part.begin, part.size(), Contents::kZeros);
+    const Range pages = PagesAround(part);
+    page_allocator::Commit(pages.begin, pages.size(), Contents::kZeros);
   });
   page_allocator::Commit(start + at, size, Contents::kAny);
 }
@@ -54,7 +58,7 @@ void PageHandle::Zero(size_t at, size_t size) const {
 
 void PageHandle::CollectStores(Range places) const {
   OwnMarks().TakeNew({start + places.begin, start + places.end},
-                     [](Range stored) { At(0).SetChanged(stored, true); });
+                     [](Range stored) { At(0).SetChanged(PagesAround(stored), true); });
 }
 
 void PageHandle::SetChanged(Range places, bool changed) const {

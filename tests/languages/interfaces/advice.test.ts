@@ -68,6 +68,33 @@ test('a reactor without a world is told of both ways, and each of them works', a
   assert.equal(await add(t, await follow(await adviceFor(t, program), program)), 42);
 });
 
+test("the types of WASI are no world for a program's own imports and exports", async (t) => {
+  const program = join(directory, 'own.wasm');
+  const adviceAfter = async (code: string, ...flags: string[]): Promise<string> => {
+    await runOk(drivers.cc, ['--no-component', ...flags, write('own.c', code), '-o', program]);
+    return adviceFor(t, program);
+  };
+  const calling = (module: string): string =>
+    `__attribute__((import_module("${module}"), import_name("log"))) void Log(void);
+    int main(void) { Log(); }`;
+  assert.match(await adviceAfter(calling('host')), /imports host\.log, which is not part of WASI/);
+  const exporting = '__attribute__((export_name("a:b/c#f"))) void F(void) {}';
+  assert.match(await adviceAfter(exporting, '-mexec-model=reactor'), BOTH_WAYS);
+
+  const world = (item: string): Promise<string> => {
+    const interfaces = 'interface c { f: func(); } interface host { log: func(); }';
+    return worldObject(
+      'own',
+      write('own.wit', `package a:b; ${interfaces} world w { ${item} }`),
+      'w',
+    );
+  };
+  const command = await world('import host;');
+  assert.match(await adviceAfter(calling('a:b/host'), command), /with a WIT world/);
+  const library = await world('export c;');
+  assert.match(await adviceAfter(exporting, '-mexec-model=reactor', library), /with a WIT world/);
+});
+
 const core = (imports: string): Promise<Uint8Array> =>
   parse(`(module ${imports} (memory (export "memory") 1) (func (export "_initialize"))
     (func (export "add") (param i32 i32) (result i32) (i32.add (local.get 0) (local.get 1))))`);

@@ -1,6 +1,8 @@
 // A command that calls the imports of processes.wit from several processes. Its first argument
 // chooses what it does. The bindings have the form that wit-bindgen gives them.
+#include <fcntl.h>
 #include <pthread.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -34,6 +36,8 @@ typedef struct {
 
 IMPORT("echo") void page_echo(const char *text, size_t size, Echoed *result);
 IMPORT("words") void page_words(uint32_t count, uint32_t size, Strings *result);
+IMPORT("hold-labels") void page_hold_labels(const char *text, size_t size, uint32_t result[3]);
+IMPORT("hold-words") void page_hold_words(uint32_t count, uint32_t size, Strings *result);
 IMPORT("sum") uint64_t page_sum(const uint32_t *numbers, size_t count);
 IMPORT("note") void page_note(const char *text, size_t size);
 IMPORT("keep") void page_keep(int label);
@@ -138,6 +142,58 @@ static void Killing(void) {
   Note("release");
 }
 
+static void Abandoning(void) {
+  const pid_t child = fork();
+  if (child == 0) page_hold_labels("late", 4, (uint32_t[3]){0}), exit(0);
+  Echo("is held");
+  kill(child, SIGKILL);
+  CHECK(Wait(child) == SIGKILL);
+  Note("release");
+  Echo("the answer has arrived");
+  Note("parent ends");
+}
+
+static volatile sig_atomic_t child_of_handler = -1;
+
+static void ForkInHandler(int number) {
+  (void)number;
+  child_of_handler = fork();
+}
+
+// Each large word makes malloc call the kernel, which would be a chance to run the handler.
+static void Signaling(uint32_t size) {
+  signal(SIGUSR1, ForkInHandler);
+  const pid_t sender = fork();
+  if (sender == 0) Echo("is held"), kill(getppid(), SIGUSR1), Note("release"), exit(0);
+  Strings words;
+  page_hold_words(2, size, &words);
+  sched_yield();
+  CHECK(child_of_handler >= 0);
+  CHECK(words.size == 2 && words.items[1].bytes[size - 1] == (char)('a' + size % 26));
+  if (child_of_handler == 0) Note("child"), exit(0);
+  CHECK(Wait(child_of_handler) == 0 && Wait(sender) == 0);
+}
+
+static void StoreToFile(void) {
+  enum { kSize = 1 << 20, kStep = 100000 };
+  const int file = open("/mapped", O_RDWR | O_CREAT, 0600);
+  CHECK(ftruncate(file, kSize) == 0);
+  // The file's holes must not show what was at their addresses.
+  char *const bytes = mmap(NULL, kSize, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  CHECK(bytes != MAP_FAILED);
+  for (int at = 0; at < kSize; at += kStep) bytes[at] = 'x';
+  CHECK(mmap(bytes, kSize, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, file, 0) == bytes);
+  for (int at = 0; at < kSize; at++) CHECK(bytes[at] == 0);
+  for (int at = 0; at < kSize; at += kStep) bytes[at] = 's';
+  CHECK(msync(bytes, kSize, MS_SYNC) == 0);
+  for (int at = 0; at < kSize; at += kStep) bytes[at + 1] = 'u';
+  CHECK(munmap(bytes, kSize) == 0);
+  for (int at = 0; at < kSize; at += kStep) {
+    char stored[2];
+    CHECK(pread(file, stored, 2, at) == 2 && memcmp(stored, "su", 2) == 0);
+  }
+}
+
 static void Resources(void) {
   const int both = label_new("both", 4), last = label_new("last", 4), gift = label_new("gift", 4);
   int go[2];
@@ -180,8 +236,10 @@ int main(int count, char **arguments) {
   if (strcmp(what, "inherit") == 0) Inheriting();
   if (strcmp(what, "block") == 0) Blocking();
   if (strcmp(what, "kill") == 0) Killing();
+  if (strcmp(what, "abandon") == 0) Abandoning();
+  if (strcmp(what, "signal") == 0) Signaling(strtoul(arguments[2], NULL, 10));
   if (strcmp(what, "resources") == 0) Resources();
   if (strcmp(what, "execute") == 0) Execute(arguments[2]);
   if (strcmp(what, "note") == 0) Echo("started"), Note("started");
-  if (strcmp(what, "try") == 0) Echo("try"), Note(fork() < 0 ? "no fork" : "fork");
+  if (strcmp(what, "try") == 0) Echo("try"), StoreToFile(), Note(fork() < 0 ? "no fork" : "fork");
 }

@@ -25,6 +25,7 @@ long AwaitImport(host::Pollable answer) {
 }  // namespace
 
 // Waits for a pollable, and drops it. As with a linked kernel, signal handlers wait for the import.
+// A direct call runs none at its end, where the host's frame would keep them from forking.
 DIRECT_CALL(await_import, (host::Pollable answer)) {
   const long arguments[] = {answer, 0, 0, 0, 0, 0};
   return RunCall(*current_task, Handle<AwaitImport>, nullptr, arguments);

@@ -60,10 +60,16 @@ class Call implements Readiness {
   allocated = 0;
   readonly #watchers = new Set<() => void>();
   readonly #answered: Promise<void>;
+  readonly #type: ValueType | undefined;
+  #value: Value | undefined;
 
-  constructor(answer: Promise<Value | undefined>) {
+  constructor(answer: Promise<Value | undefined>, type: ValueType | undefined) {
+    this.#type = type;
     this.#answered = answer.then(
-      (value) => void (this.result = () => value),
+      (value) => {
+        this.#value = value;
+        this.result = () => value;
+      },
       (error: unknown) => {
         this.result = () => {
           throw error;
@@ -81,6 +87,16 @@ class Call implements Readiness {
     void this.#answered.then(() => this.#watchers.delete(callback) && callback());
     return () => this.#watchers.delete(callback);
   }
+
+  /** Drops the objects of a result that no process will take, as soon as it has arrived. */
+  async abandon(drop: (object: object, kind: number) => void): Promise<void> {
+    await this.#answered;
+    if (this.#type === undefined || this.#value === undefined) return;
+    for (const [type, value] of partsOf(this.#type, this.#value)) {
+      // cast: the value of a resource is an object.
+      if (type.kind === 'own') drop(value as object, kindOf(type.resource));
+    }
+  }
 }
 
 /** Serves the imports of all instances of one program. */
@@ -89,6 +105,10 @@ export class ProcessImports {
   readonly #page: ProcessPage;
   /** By address space. */
   readonly #handles = new Map<number, ProcessHandles>();
+  /** The calls whose results are not stored yet, with their address spaces. */
+  readonly #calls = new Map<Call, number>();
+  /** All instances share the module of an import. */
+  readonly #modules = new Map<OwnImport, WebAssembly.Module>();
   /** An i32 that is not 0 while the running thread is on its way to a trap. */
   readonly #failed = new WebAssembly.Global({ value: 'i32', mutable: true }, 0);
 
@@ -98,6 +118,11 @@ export class ProcessImports {
     kernel.watchAddressSpaces((space, parent) => {
       this.#handles.get(space)?.dropAll();
       this.#handles.delete(space);
+      for (const [call, caller] of this.#calls) {
+        if (caller !== space) continue;
+        this.#calls.delete(call);
+        void call.abandon(this.#drop);
+      }
       const inherited = this.#handles.get(parent)?.fork();
       if (inherited !== undefined) this.#handles.set(space, inherited);
     });
@@ -123,10 +148,11 @@ export class ProcessImports {
     if (definition.kind === 'host') return this.#lowerFunction(definition);
     const kind = kindOf(definition.resource);
     const drop = this.#trapping((handle: number) => this.#ownHandles().drop(handle, kind));
-    return { value: this.#instantiate(encodeDrop(), { drop }) };
+    return { value: this.#instantiate(definition, { drop }) };
   }
 
-  #lowerFunction({ name, type, options }: HostFunction): Lowered {
+  #lowerFunction(definition: HostFunction): Lowered {
+    const { name, type, options } = definition;
     const kernel = this.#kernel;
     const { encoding = 'utf8' } = options;
     const memory = new GuestMemory(encoding);
@@ -148,7 +174,10 @@ export class ProcessImports {
     const begin = (...args: CoreValue[]): Call => {
       this.#ownHandles().beginCall();
       // cast: a record's value is the list of its fields.
-      return new Call(post(liftPassed(side(), record, args, MAX_FLAT_PARAMS) as Value[]));
+      const values = liftPassed(side(), record, args, MAX_FLAT_PARAMS) as Value[];
+      const call = new Call(post(values), type.result);
+      this.#calls.set(call, kernel.addressSpace());
+      return call;
     };
     const plan = (call: Call): void => {
       const value = call.result?.();
@@ -156,6 +185,7 @@ export class ProcessImports {
         call.blocks = [...blocksOf(type.result, value, encoding)];
     };
     const end = (call: Call, address: number | undefined): CoreValue | undefined => {
+      this.#calls.delete(call);
       const value = call.result?.();
       if (type.result === undefined || value === undefined) return undefined;
       if (returnsValue) {
@@ -178,7 +208,7 @@ export class ProcessImports {
 
     const table = new WebAssembly.Table({ element: 'anyfunc', initial: 2 });
     const hasI64 = coreType(type).results[0] === 'i64';
-    const value = this.#instantiate(encodeCall(name, type), {
+    const value = this.#instantiate(definition, {
       table,
       begin: this.#trapping(begin),
       pollable: (call: Call) => kernel.handleOf(new ReadinessPollable(call)),
@@ -200,10 +230,11 @@ export class ProcessImports {
     return { value, attach };
   }
 
-  #instantiate(
-    module: WebAssembly.Module,
-    imports: WebAssembly.ModuleImports,
-  ): WebAssembly.ExportValue {
+  #instantiate(definition: OwnImport, imports: WebAssembly.ModuleImports): WebAssembly.ExportValue {
+    const module =
+      this.#modules.get(definition) ??
+      (definition.kind === 'host' ? encodeCall(definition.name, definition.type) : encodeDrop());
+    this.#modules.set(definition, module);
     const { exports } = new WebAssembly.Instance(module, {
       '': { failed: this.#failed, ...imports },
     });
@@ -232,37 +263,46 @@ export class ProcessImports {
     const space = this.#kernel.addressSpace();
     let handles = this.#handles.get(space);
     if (handles === undefined) {
-      // cast: what the page sends for a resource.
-      handles = new ProcessHandles((object, kind) =>
-        this.#page.drop(kind, (object as { value: number }).value),
-      );
+      handles = new ProcessHandles(this.#drop);
       this.#handles.set(space, handles);
     }
     return handles;
   }
+
+  readonly #drop = (object: object, kind: number): void =>
+    // cast: what the page sends for a resource.
+    this.#page.drop(kind, (object as { value: number }).value);
 }
 
 const kindOf = (resource: ResourceType): number => resource.id ?? 0;
 
-/** What a value has behind pointers. The casts are to the forms that canonical.ts stores. */
-function* blocksOf(type: ValueType, value: Value, encoding: StringEncoding): Generator<Block> {
-  if (type.kind === 'string') {
-    const { bytes, alignment } = encodeString(encoding, value as string); // cast: see above.
-    yield { alignment, size: bytes.length };
-  } else if (type.kind === 'list') {
+/** A value and all values within it, except the items of typed arrays. The casts are to the forms that canonical.ts stores. */
+function* partsOf(type: ValueType, value: Value): Generator<readonly [ValueType, Value]> {
+  yield [type, value];
+  if (type.kind === 'list') {
     const items = value as Uint8Array | readonly Value[]; // cast: see above.
-    const { alignment, size } = layoutOf(type.element);
-    yield { alignment, size: items.length * size };
     if (ArrayBuffer.isView(items)) return;
-    for (const item of items) yield* blocksOf(type.element, item, encoding);
+    for (const item of items) yield* partsOf(type.element, item);
   } else if (type.kind === 'record') {
     const values = value as readonly Value[]; // cast: see above.
-    for (const [i, field] of type.fields.entries())
-      yield* blocksOf(field, values[i] ?? 0, encoding);
+    for (const [i, field] of type.fields.entries()) yield* partsOf(field, values[i] ?? 0);
   } else if (type.kind === 'variant') {
     const { index, payload } = value as { index: number; payload?: Value }; // cast: see above.
     const payloadType = type.cases[index];
-    if (payloadType !== undefined) yield* blocksOf(payloadType, payload ?? 0, encoding);
+    if (payloadType !== undefined) yield* partsOf(payloadType, payload ?? 0);
+  }
+}
+
+/** What a value has behind pointers. */
+function* blocksOf(whole: ValueType, result: Value, encoding: StringEncoding): Generator<Block> {
+  for (const [type, value] of partsOf(whole, result)) {
+    if (type.kind === 'string') {
+      const { bytes, alignment } = encodeString(encoding, value as string); // cast: as in partsOf.
+      yield { alignment, size: bytes.length };
+    } else if (type.kind === 'list') {
+      const { alignment, size } = layoutOf(type.element);
+      yield { alignment, size: (value as ArrayLike<unknown>).length * size }; // cast: as in partsOf.
+    }
   }
 }
 
