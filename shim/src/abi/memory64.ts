@@ -37,7 +37,8 @@ export function refuseMemory64(
       return passes(use.callee) || (is64(use.options) && needsMemory(use.callee.type));
     return 'options' in use && is64(use.options) && needsMemory(use.type);
   };
-  if (uses.some(passes)) throw new UnsupportedError('a 64-bit memory (wasm64) to pass values');
+  if (uses.some(passes))
+    throw new UnsupportedError('a 64-bit memory (wasm64) to pass values', 'build it for wasm32');
 }
 
 function needsMemory(type: FunctionType): boolean {

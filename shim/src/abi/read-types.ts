@@ -4,6 +4,12 @@ import type { FunctionType, PrimitiveType, ResourceType, ValueType } from './com
 /** A component uses what is not followed here. The message names it, as the subject of a clause. */
 export class UnsupportedError extends Error {
   override readonly name = 'UnsupportedError';
+  readonly remedy: string;
+
+  constructor(feature: string, remedy = 'build it as a plain WASI 0.2 command') {
+    super(feature);
+    this.remedy = remedy;
+  }
 }
 
 /** What a type index can stand for. */

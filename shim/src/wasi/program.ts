@@ -296,7 +296,7 @@ function failClearly<T>(attempt: () => T): T {
   } catch (error) {
     if (error instanceof UnsupportedError) {
       throw new ProgramError(
-        `the program uses ${error.message}, which backtab does not support; build it as a plain WASI 0.2 command`,
+        `the program uses ${error.message}, which backtab does not support; ${error.remedy}`,
       );
     }
     if (!(error instanceof RangeError)) throw error;
