@@ -2,7 +2,7 @@
  * A driver for Drizzle. Its driver for mysql2 imports modules of Node.js, and its proxy driver has no
  * transactions, so this one adds them to the latter.
  */
-import { is, type DrizzleConfig, type SQL, type TablesRelationalConfig } from 'drizzle-orm';
+import { is, sql, type DrizzleConfig, type SQL, type TablesRelationalConfig } from 'drizzle-orm';
 import * as core from 'drizzle-orm/mysql-core';
 import { drizzle as proxy, MySqlRemoteSession, type RemoteCallback } from 'drizzle-orm/mysql-proxy';
 import {
@@ -21,6 +21,13 @@ import {
   type MigrateOptions,
   type Migration,
 } from '../shared/client/drizzle-migrations.ts';
+import {
+  END_TRANSACTION,
+  excerptOf,
+  OTHER_MIGRATION,
+  watchingLocks,
+} from '../shared/client/lock-watch.ts';
+import { pendingOf, type HistoryRow } from '../shared/client/migration-history.ts';
 import type {
   MariaDBClient,
   Pool,
@@ -173,6 +180,20 @@ export function drizzle<Tables extends Schema = Record<string, never>>(
 /** It waits for up to a year. The end of the connection releases it. */
 const LOCK = "SELECT 1 WHERE GET_LOCK('drizzle migrations', 31536000)";
 
+/** InnoDB's own locks do not show in a connection's state. */
+const FIND_WAIT = `SELECT state, info FROM information_schema.processlist
+  LEFT JOIN information_schema.innodb_trx ON trx_mysql_thread_id = id
+  WHERE id = ? AND (state = 'User lock' OR state LIKE 'Waiting for %lock' OR trx_state = 'LOCK WAIT')`;
+
+/** What the connection `id` waits for. The server does not say which connection holds a metadata lock. */
+async function waitOf({ query }: Pool, id: unknown): Promise<string | undefined> {
+  const [wait] = (await query<{ state: string; info: string }>(FIND_WAIT, [id])).rows;
+  if (wait === undefined) return undefined;
+  if (wait.state === 'User lock') return OTHER_MIGRATION;
+  const [, lock = 'row or table lock'] = /^Waiting for (.*lock)$/.exec(wait.state) ?? [];
+  return `a ${lock} of another transaction, to run "${excerptOf(wait.info)}"; ${END_TRANSACTION}`;
+}
+
 const FIND_TABLE =
   'SELECT 1 FROM information_schema.tables WHERE table_name = ? AND table_schema = coalesce(?, DATABASE())';
 
@@ -192,21 +213,33 @@ export async function migrate(
     throw new TypeError('migrate takes the result of drizzle(server) first');
   const migrations = await migrationsOf(options, version1 !== undefined);
   const settings = settingsOf<core.MySqlDialect>(server, {}, proxy);
+  let id: unknown = null;
+  const apply = async ({ query }: { query: Query }): Promise<void> => {
+    id = (await query('SELECT CONNECTION_ID() AS id')).rows[0]?.['id'];
+    if ((await query(LOCK)).rowCount === 0)
+      throw new Error('the wait for the migrations of another tab was interrupted; try again');
+    const session = sessionOn(query, settings);
+    const hasTable = async (name: string, schema?: string) =>
+      (await query(FIND_TABLE, [name, schema])).rowCount > 0;
+    await runMigrations(migrations, options, undefined, hasTable, async (all, table) => {
+      if (migrate1) {
+        await migrate1(all, databaseOn(session, settings), options);
+        return;
+      }
+      const history = table
+        ? await session.all<HistoryRow>(sql`SELECT * FROM ${sql.identifier(table)}`)
+        : [];
+      // cast: it reads no folder.
+      await settings.dialect.migrate(pendingOf(all, history, false), session, options as never);
+    });
+  };
   const pool = await server.pool({ max: 1 });
   try {
-    await pool.transaction(async ({ query }) => {
-      if ((await query(LOCK)).rowCount === 0)
-        throw new Error('the wait for the migrations of another tab was interrupted; try again');
-      const session = sessionOn(query, settings);
-      const hasTable = async (name: string, schema?: string) =>
-        (await query(FIND_TABLE, [name, schema])).rowCount > 0;
-      await runMigrations(migrations, options, undefined, hasTable, (due) =>
-        migrate1
-          ? migrate1(due, databaseOn(session, settings), options)
-          : // cast: it reads no folder.
-            settings.dialect.migrate(due, session, options as never),
-      );
-    });
+    await watchingLocks(
+      server,
+      (other: Pool) => waitOf(other, id),
+      () => pool.transaction(apply),
+    );
   } finally {
     await pool.end();
   }

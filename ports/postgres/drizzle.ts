@@ -2,9 +2,10 @@
  * A driver for Drizzle. Its driver for `pg` imports modules of Node.js, and its proxy driver has no transactions,
  * so this one adds them to the latter.
  */
-import type { DrizzleConfig, SQL, TablesRelationalConfig } from 'drizzle-orm';
+import { sql, type DrizzleConfig, type SQL, type TablesRelationalConfig } from 'drizzle-orm';
 import * as core from 'drizzle-orm/pg-core';
 import { drizzle as proxy, PgRemoteSession, type RemoteCallback } from 'drizzle-orm/pg-proxy';
+import { boundariesOf } from '../shared/client/boundaries.ts';
 import {
   exportOf,
   inSavepoint,
@@ -21,8 +22,11 @@ import {
   type MigrateOptions,
   type Migration,
 } from '../shared/client/drizzle-migrations.ts';
+import { pendingOf, type HistoryRow } from '../shared/client/migration-history.ts';
 import type { PoolOptions, PostgresClient, Query, QueryResult } from './client-types.ts';
 import { codecsOf } from './drizzle-codecs.ts';
+import { withMigrationLock } from './migration-lock.ts';
+import { hasCode, inTransactions } from './migration-transactions.ts';
 
 export type { MigrateOptions };
 
@@ -175,18 +179,27 @@ export function drizzle<Tables extends Schema = Record<string, never>>(
   return Object.assign(database, membersOf(server, settings)) as never;
 }
 
-/** The lock's number is "drizzle" in ASCII. The next statement must see what the last holder has committed. */
-const LOCK = `SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SELECT pg_advisory_xact_lock(x'6472697a7a6c65'::int8)`;
-
 const FIND_TABLE =
   'SELECT FROM pg_catalog.pg_tables WHERE tablename = $1 AND schemaname = coalesce($2, current_schema())';
 
 /** How often a migration is begun while its server moves to other tabs. */
 const ATTEMPTS = 3;
 
+const INTERRUPTED = /^(ERR_OUTCOME_UNKNOWN|ERR_ROLLED_BACK|ECONNRESET)$/;
+
+/** A migration's `ROLLBACK` would undo the migrations before it, and the migrator would go on. */
+function withoutRollback(query: Query): Query {
+  return async (text, ...rest) => {
+    if (boundariesOf(text).at(-1) === 'rollback')
+      throw new Error('a migration ends the transaction with ROLLBACK; use a savepoint instead');
+    return await query(text, ...rest);
+  };
+}
+
 /**
  * Applies the migrations that the database lacks, with Drizzle's own migrator and table, in a page or in Node.js.
- * They run in one transaction, and concurrent calls from any tab wait for each other.
+ * They run in one transaction. If PostgreSQL refuses that, as when one uses an enum value that another has added,
+ * each gets its own. Concurrent calls from any tab wait for each other.
  *
  * @param database - The result of {@link drizzle}.
  */
@@ -199,44 +212,35 @@ export async function migrate(
     throw new TypeError('migrate takes the result of drizzle(server) first');
   const migrations = await migrationsOf(options, version1 !== undefined);
   const settings = settingsOf<core.PgDialect>(server, {}, proxy);
-  const apply = async ({ query }: { query: Query }): Promise<void> => {
-    await query(LOCK);
-    const session = sessionOn(query, settings);
-    const hasTable = async (name: string, schema?: string) =>
-      (await query(FIND_TABLE, [name, schema])).rowCount > 0;
-    await runMigrations(
-      migrations,
-      options,
-      options.migrationsSchema ?? 'drizzle',
-      hasTable,
-      (due) =>
-        migrate1
-          ? migrate1(due, databaseOn(session, settings), options)
-          : // cast: it reads no folder.
-            settings.dialect.migrate(due, session, options as never),
-    );
+  const schema = options.migrationsSchema ?? 'drizzle';
+  const apply = (query: Query): Promise<void> => {
+    const session = sessionOn(withoutRollback(query), settings);
+    const hasTable = async (name: string, its?: string) =>
+      (await query(FIND_TABLE, [name, its])).rowCount > 0;
+    return runMigrations(migrations, options, schema, hasTable, async (all, table) => {
+      const history = table
+        ? await session.all<HistoryRow>(
+            sql`TABLE ${sql.identifier(schema)}.${sql.identifier(table)}`,
+          )
+        : [];
+      const pending = pendingOf(all, history, version1 !== undefined);
+      // Version 0 asks this method for the latest record, and would skip a pending migration with an earlier time.
+      if (!migrate1) session.all = () => Promise.resolve([]);
+      await inTransactions(query, pending, (group) => {
+        // cast: it reads no folder.
+        if (!migrate1) return settings.dialect.migrate(group, session, options as never);
+        // Version 1 needs the recorded migrations, to upgrade a table of version 0.
+        const known = all.filter((each) => group.includes(each) || !pending.includes(each));
+        return migrate1(known, databaseOn(session, settings), options);
+      });
+    });
   };
-  // A migration's SET must not reach the application's connections.
-  const pool = await server.pool({ max: 1 });
-  try {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        await pool.transaction(apply);
-        return;
-      } catch (error) {
-        if (attempt === ATTEMPTS || !isInterruption(error)) throw error;
-      }
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await withMigrationLock(server, apply);
+      return;
+    } catch (error) {
+      if (attempt === ATTEMPTS || !hasCode(error, INTERRUPTED)) throw error;
     }
-  } finally {
-    await pool.end();
   }
-}
-
-/** Drizzle wraps the error of a statement. */
-function isInterruption(error: unknown): boolean {
-  const { code, cause } = Object(error) as { code?: unknown; cause?: unknown };
-  return (
-    /^ERR_(OUTCOME_UNKNOWN|ROLLED_BACK)$/.test(String(code)) ||
-    (cause !== undefined && isInterruption(cause))
-  );
 }

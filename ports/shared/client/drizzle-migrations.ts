@@ -1,4 +1,5 @@
 /** Prepares a folder of drizzle-kit for Drizzle's own migrator, which can read one only from a file system. */
+import { renamedTables, type Table } from './renamed-tables.ts';
 
 /** The options of `migrate`. */
 export interface MigrateOptions {
@@ -107,28 +108,39 @@ export async function migrationsOf(
 /**
  * Applies the option `baseline`, and lets `run` migrate.
  *
- * @param history - The schema of Drizzle's table, unless that is the current one.
+ * @param historySchema - The schema of Drizzle's table in PostgreSQL. MariaDB has none.
  * @param hasTable - Whether the database has a table, by default in the current schema.
+ * @param run - Also gets the name of Drizzle's table, if that exists.
  */
 export async function runMigrations(
   migrations: readonly Migration[],
   { baseline, migrationsTable = '__drizzle_migrations' }: MigrateOptions,
-  history: string | undefined,
+  historySchema: string | undefined,
   hasTable: (name: string, schema: string | undefined) => Promise<boolean>,
-  run: (migrations: Migration[]) => Promise<unknown>,
+  run: (migrations: Migration[], historyTable?: string) => Promise<unknown>,
 ): Promise<void> {
-  let found: string | undefined;
-  if (!(await hasTable(migrationsTable, history))) {
-    const statements = migrations.flatMap(({ sql }) => sql).join('\n');
-    for (const [, schema, name = ''] of statements.matchAll(CREATES_TABLE))
-      found ??= (await hasTable(name, schema)) ? name : undefined;
+  if (await hasTable(migrationsTable, historySchema)) {
+    await run([...migrations], migrationsTable);
+    return;
   }
+  const last = migrations.findIndex(({ name }) => name === baseline);
+  const texts = (some: readonly Migration[]): string[] => some.flatMap(({ sql }) => sql);
+  const created = Array.from(
+    texts(migrations).join('\n').matchAll(CREATES_TABLE),
+    ([, schema, name = '']): Table => [name, schema],
+  );
+  const loaded = last < 0 ? migrations : migrations.slice(0, last + 1);
+  const renamed = renamedTables(texts(loaded), historySchema !== undefined, last < 0);
+  let found: string | undefined;
+  for (const [name, schema] of [...created, ...renamed])
+    found ??= (await hasTable(name, schema)) ? name : undefined;
   const isFromInit = found !== undefined;
-  const last = isFromInit ? migrations.findIndex(({ name }) => name === baseline) : -1;
   // In MariaDB, a failed attempt would leave Drizzle's table, after which `baseline` could not tell.
   if (isFromInit && last < 0)
     throw new Error(
       `the database has the table "${found}" but no record of migrations; if init has made it, name its last migration in the option baseline`,
     );
-  await run(migrations.map((each, index) => (index <= last ? { ...each, sql: [] } : each)));
+  await run(
+    migrations.map((each, index) => (isFromInit && index <= last ? { ...each, sql: [] } : each)),
+  );
 }

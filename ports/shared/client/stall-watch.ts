@@ -5,7 +5,8 @@ const PATIENCE_MS = 5000;
 
 /**
  * Warns of a deadlock that the server cannot see: a transaction's function awaits a query on another connection,
- * which waits for that transaction. A legitimate wait looks the same, so nothing fails.
+ * which waits for that transaction. A legitimate wait looks the same, as does one behind a migration that waits for
+ * the transaction, so nothing fails.
  */
 export class StallWatch {
   /** Since when each connection has been idle in a transaction, by `performance.now()`. */
@@ -40,7 +41,7 @@ export class StallWatch {
     if (stalled.length > 0 && [...this.#waits].some(({ sinceMs }) => sinceMs <= limitMs)) {
       for (const [wire] of stalled) this.#idle.delete(wire);
       console.warn(
-        "backtab: a query has waited for five seconds while a transaction is idle, which may be a deadlock; inside a transaction, use its own object, such as Drizzle's tx or Kysely's trx, instead of db",
+        "backtab: a query has waited for five seconds while a transaction is idle, perhaps for that transaction, or behind another tab's migration that waits for it; end the transaction, or, if the transaction awaits this query, use its own object, such as Drizzle's tx or Kysely's trx, instead of db",
       );
     }
     if (this.#idle.size > 0) return;
