@@ -5,6 +5,7 @@ import { find, type Script } from '../shared/places.ts';
 import { reasonOf } from '../shared/reason.ts';
 import { decoded, failureOf, stepsOf, type Source, type Step } from '../shared/scripts.ts';
 import { serverWarnings, type ServerWarning } from '../shared/warnings.ts';
+import { DumpEnd } from './dump-end.ts';
 import { inSession, MariaDBError, type Login, type Session } from './protocol.ts';
 import { runScript } from './script.ts';
 import { lineOf, newClientState } from './statements.ts';
@@ -73,15 +74,18 @@ async function runStep(
       }
       await runFile(script, client, depth + 1);
     };
+    const observer = new DumpEnd({ place, bytes });
     try {
       await runScript(session, bytes, {
         client,
+        observer,
         include,
         joinsBodies: kind === 'migration',
         warn: COUNTS_ROWS.test(searchable(bytes))
           ? undefined
           : (message, offset) => warn(message, () => `${place.name}:${lineOf(bytes, offset)}`),
       });
+      observer.finish();
     } catch (cause) {
       if (cause instanceof ScriptError || place.name === option) throw cause;
       throw new ScriptError(`${place.name}: ${reasonOf(cause)}`, { cause });

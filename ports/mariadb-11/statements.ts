@@ -22,6 +22,15 @@ export interface ScriptOptions {
   readonly client?: ClientState;
   /** For a prompt, where the end of the text does not end a statement. */
   readonly typing?: Typing;
+  readonly observer?: Observer;
+}
+
+/** Is shown the parts of a script, each before it runs. */
+export interface Observer {
+  /** Gets each statement, and each comment between statements. */
+  see(part: Uint8Array): void;
+  /** Gets a last statement that has no delimiter. */
+  seeUnterminated(sql: Uint8Array): void;
 }
 
 /** What the lines at a prompt have left. */
@@ -109,6 +118,7 @@ class Splitter {
   readonly #client: ClientState;
   readonly #allowsSource: boolean;
   readonly #typing: Typing | undefined;
+  readonly #observer: Observer | undefined;
   #at = 0;
   /** Where the present statement begins. Its text is `#pieces`, and then the script from `#kept` to `#at`. */
   #start: number | undefined;
@@ -118,8 +128,9 @@ class Splitter {
   constructor(
     script: Uint8Array,
     mode: Mode,
-    { isVerbatim = false, client, typing }: ScriptOptions,
+    { isVerbatim = false, client, typing, observer }: ScriptOptions,
   ) {
+    this.#observer = observer;
     this.#typing = typing;
     this.#client = client ?? newClientState();
     this.#allowsSource = client !== undefined;
@@ -143,8 +154,12 @@ class Splitter {
       else if (QUOTES.has(byte)) this.#skipString(byte);
       else this.#at += this.#width();
     }
-    if (this.#typing === undefined) yield* this.#finish(0);
-    else {
+    if (this.#typing === undefined) {
+      for (const statement of this.#finish(0)) {
+        this.#observer?.seeUnterminated(statement.sql);
+        yield statement;
+      }
+    } else {
       this.#omit(script.length);
       this.#typing.rest = binary.concatenate(this.#pieces);
     }
@@ -179,6 +194,7 @@ class Splitter {
     if (offset === undefined) return;
     const sql = binary.concatenate(this.#pieces);
     this.#clear();
+    this.#observer?.see(sql);
     const command = commandOf(sql);
     // With another delimiter, more statements may follow USE. The server also knows what is a comment there.
     const isSql =
@@ -275,6 +291,7 @@ class Splitter {
     const end = isBlock
       ? this.#find(COMMENT_END, at + 2, script.length) + 2
       : this.#skippedLineEnd();
+    if (this.#start === undefined) this.#observer?.see(script.subarray(at, end));
     if (this.#isVerbatim && end <= script.length) this.#at = end;
     else if (end > script.length) {
       // The server reports a comment that does not end.

@@ -6,6 +6,7 @@ import { failureOf, stepsOf, type Source, type Step } from '../shared/scripts.ts
 import { serverWarnings, type ServerWarning } from '../shared/warnings.ts';
 import { clientError, runClient, type Target } from './clients.ts';
 import { adaptClusterDump } from './cluster-dump.ts';
+import { checkDumpEnd } from './dump-end.ts';
 import type { Login } from './protocol.ts';
 import { canFollow, planOf, SEPARATOR } from './sessions.ts';
 import { Stage, WORKING_DIRECTORY } from './staging.ts';
@@ -86,7 +87,7 @@ async function loadSteps(steps: readonly Step[], loading: Loading): Promise<void
         place,
         bytes: adaptClusterDump(bytes, loading.login),
       }));
-      const stage = await Stage.of({ ...step, scripts }, index).catch(fail);
+      const stage = await stageOf({ ...step, scripts }, index).catch(fail);
       if (!canFollow(waiting, stage)) await flush();
       waiting.push(stage);
       loading.mayDefer ||= stage.texts.some((text) => /\bdeferred\b/i.test(text));
@@ -97,6 +98,13 @@ async function loadSteps(steps: readonly Step[], loading: Loading): Promise<void
     }
   }
   await flush();
+}
+
+async function stageOf(step: Step, id: number): Promise<Stage> {
+  const stage = await Stage.of(step, id);
+  for (const file of stage.files.values())
+    checkDumpEnd(file, file.place.name === step.option ? 'it' : file.place.name);
+  return stage;
 }
 
 /** The files of a dump in the custom, tar or directory format, as `/dump`. */

@@ -9,7 +9,7 @@ export interface Command {
 
 /** The start of a comment, a quoted text, data for COPY, or a command. */
 const OPENING =
-  /--|\/\*|["']|(?<![\w$])(?:e'|\$(?:[^\0-@[-^`{-\x7f][^\0-/:-@[-^`{-\x7f]*)?\$|copy\s[^;]{1,100000}?\sfrom\s+stdin\b)|\\[^;:]/gi;
+  /--|\/\*|["']|(?<![\w$])(?:e'|\$(?:[^\0-@[-^`{-\x7f][^\0-/:-@[-^`{-\x7f]*)?\$|copy\s(?:"[^"]*"|[^;"]){1,100000}?\sfrom\s+stdin\b)|\\[^;:]/gi;
 
 /** A command ends with its line, or at a backslash outside quotes. `\copy` always has the whole line. */
 const COMMAND =
@@ -52,6 +52,39 @@ export function codeOf(script: string): string {
     at = opening.lastIndex = command?.end ?? endOf(found, script, opening.lastIndex);
   }
   return (code + script.slice(at)).replaceAll(/\s+/g, ' ');
+}
+
+/** What tells whether a script is complete. */
+export interface Outline {
+  /** The comments that begin with the prefix. */
+  readonly comments: string[];
+  /** What the script ends inside. */
+  readonly unfinished: 'a statement' | 'the data of a COPY' | undefined;
+}
+
+export function outlineOf(text: string, prefix: string): Outline {
+  // With this, only what is unfinished reaches the end.
+  const script = `${text}\n `;
+  const opening = new RegExp(OPENING);
+  const comments: string[] = [];
+  let isInStatement = false;
+  for (let at = 0; ; at = opening.lastIndex) {
+    const match = opening.exec(script);
+    const code = script.slice(at, match?.index).trimEnd();
+    if (code !== '') isInStatement = !code.endsWith(';');
+    if (match === null) return { comments, unfinished: isInStatement ? 'a statement' : undefined };
+    const [found] = match;
+    const command = found.startsWith('\\') ? commandAt(script, match.index) : undefined;
+    const end = (opening.lastIndex = command?.end ?? endOf(found, script, opening.lastIndex));
+    const isCopy = command?.name === 'copy' || /^c/i.test(found);
+    if (end === script.length)
+      return { comments, unfinished: isCopy ? 'the data of a COPY' : 'a statement' };
+    // A command without the end of its line may have lost a part of its argument.
+    if (command !== undefined) isInStatement = end === text.length;
+    else if (!/^[-/]/.test(found)) isInStatement = !isCopy;
+    else if (script.startsWith(prefix, match.index))
+      comments.push(script.slice(match.index, end).trimEnd());
+  }
 }
 
 /** The end of what begins with `opening`, which is just before `from`. */
