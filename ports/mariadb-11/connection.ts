@@ -7,9 +7,12 @@ import { coded, outcomeUnknown } from '../shared/client/errors.ts';
 import type { SqlConnection } from '../shared/client/sql-session.ts';
 import type { Wire } from '../shared/client/wire.ts';
 import type { QueryOptions } from './client-types.ts';
+import { ER_QUERY_INTERRUPTED, killQuery, wasCutShort, type Activity } from './interruptions.ts';
+import { withParameters } from './parameters.ts';
+import type { Settings } from './placeholders.ts';
 import { Client, MariaDBError, rowsOf, type Row } from './protocol.ts';
 import { runScript } from './script.ts';
-import { resultOf, withParameters, type Result } from './values.ts';
+import { resultOf, type Result } from './values.ts';
 
 /** The SQLSTATE of a login during a shutdown. */
 const RESTARTING = /^08S01$/;
@@ -20,21 +23,23 @@ const interruptions = [1053, 1927];
 /** ER_CHECKREAD, ER_LOCK_WAIT_TIMEOUT, ER_LOCK_TABLE_FULL and ER_LOCK_DEADLOCK can undo a whole transaction. */
 const conflicts = [1020, 1205, 1206, 1213];
 
-const ER_QUERY_INTERRUPTED = 1317;
-
 /** The server's settings may say otherwise. A session's `max_allowed_packet` never changes. */
-const SET_UP = 'SET NAMES utf8mb4, autocommit = 1; SELECT @@max_allowed_packet LIMIT 1';
+const SET_UP = `SET session_track_system_variables =
+  'character_set_client,character_set_connection,character_set_results,sql_mode';
+  SET NAMES utf8mb4, autocommit = 1, sql_mode = @@sql_mode; SELECT @@max_allowed_packet LIMIT 1`;
 
 /** The command's code and the headers of its packets count against that limit, in bytes. */
 const PACKET_OVERHEAD = 8;
 
-export class MariaDBConnection implements SqlConnection<Result>, Cancellation {
+export class MariaDBConnection implements SqlConnection<Result> {
   readonly wire: Wire;
   hasRolledBack = false;
   readonly #client: Client;
   readonly #connector: Connector;
   /** The longest SQL that the server takes. A script has no parameters, and does not ask. */
   #maxBytes = Infinity;
+  /** It stays set, because after `SET STATEMENT` the server reports that statement's mode as the session's. */
+  #mayNullify = false;
 
   private constructor(connector: Connector, wire: Wire) {
     this.#connector = connector;
@@ -65,10 +70,10 @@ export class MariaDBConnection implements SqlConnection<Result>, Cancellation {
 
   async run(sql: string, params: readonly unknown[], options: QueryOptions): Promise<Result> {
     this.hasRolledBack = false;
-    const text = withParameters(sql, params, this.#client.sqlMode, this.#maxBytes);
+    const text = withParameters(sql, params, this.#settings(), this.#maxBytes);
     try {
       const send = () => this.#request(() => this.#client.execute(text), options);
-      const result = await cancellable(this, options, send);
+      const result = await cancellable(this.#cancellationOf(text), options, send);
       if (this.#usesUtf8) return result;
       throw coded(
         'ENOTSUP',
@@ -82,21 +87,7 @@ export class MariaDBConnection implements SqlConnection<Result>, Cancellation {
   runScript(sql: string, options: QueryOptions): Promise<Result> {
     const send = () =>
       runScript(this.#client, bytesOf(sql), { isVerbatim: true, signal: options.signal });
-    return cancellable(this, options, () => this.#request(send, options));
-  }
-
-  async cancel(): Promise<void> {
-    const other = await MariaDBConnection.open(this.#connector, true);
-    try {
-      // After a restart, the number would be that of another connection.
-      if (this.wire.isOpen) await other.run(`KILL QUERY ${this.#client.id}`, [], {});
-    } finally {
-      other.close();
-    }
-  }
-
-  isCancellation(error: unknown): boolean {
-    return error instanceof MariaDBError && error.errno === ER_QUERY_INTERRUPTED;
+    return cancellable(this.#cancellationOf(sql), options, () => this.#request(send, options));
   }
 
   rollbackResult(): Result {
@@ -113,6 +104,51 @@ export class MariaDBConnection implements SqlConnection<Result>, Cancellation {
   close(): void {
     void this.#client.quit();
     this.wire.close();
+  }
+
+  #cancellationOf(sql: string): Cancellation {
+    const [wire, client] = [this.wire, this.#client];
+    const activities: Activity[] = [];
+    const ask = async (question: string): Promise<Row[]> => {
+      const { answer } = client;
+      try {
+        return (await wire.awaiting(client.query(question))) ?? [];
+      } finally {
+        client.answer = answer;
+      }
+    };
+    return {
+      wire,
+      cancel: async () => {
+        const other = await MariaDBConnection.open(this.#connector, true);
+        try {
+          // After a restart, the number would be that of another connection.
+          if (!wire.isOpen) return;
+          activities.push(await other.wire.awaiting(killQuery(other.#client, client.id)));
+        } finally {
+          other.close();
+        }
+      },
+      isCancellation: (error) =>
+        error instanceof MariaDBError && error.errno === ER_QUERY_INTERRUPTED,
+      wasCutShort: () =>
+        wasCutShort(
+          { sql, answer: client.answer, hasWarnings: client.warningCount > 0 },
+          activities,
+          ask,
+        ),
+    };
+  }
+
+  #settings(): Settings {
+    const { variables, sqlMode } = this.#client;
+    this.#mayNullify ||= variables.get('sql_mode')?.includes('EMPTY_STRING_IS_NULL') === true;
+    const charsets = ['client', 'connection'].map((part) => variables.get(`character_set_${part}`));
+    return {
+      ...sqlMode,
+      charset: charsets.find((name) => name !== 'utf8mb4') ?? 'utf8mb4',
+      mayNullify: this.#mayNullify,
+    };
   }
 
   get #usesUtf8(): boolean {

@@ -2,6 +2,7 @@
  * Writes text as SQL without a backslash, whose meaning depends on `sql_mode` and the character set. An earlier
  * statement of the same call can change these, and the rest of the text would then run as SQL.
  */
+import type { Placeholder } from './placeholders.ts';
 
 /** Up to this length, an expression would save little. */
 const LONGEST_HEXADECIMAL = 512;
@@ -15,24 +16,61 @@ const STAND_INS = Array.from({ length: 0x7f }, (_, index) => index + 1).filter(
 
 const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
-const hexadecimal = (text: string): string => `_utf8mb4 X'${Buffer.from(text).toString('hex')}'`;
+const bytes = (text: string): string => `X'${Buffer.from(text).toString('hex')}'`;
 
-/** Returns a literal whose value is the text. With a backslash, it has twice the text's size. */
-export function literalOf(text: string): string {
-  return text.includes('\\') ? ` ${hexadecimal(text)}` : quoted(text);
-}
+const hexadecimal = (text: string): string => `_utf8mb4 ${bytes(text)}`;
+
+export const literalOf = (text: string): string =>
+  text.includes('\\') ? ` ${hexadecimal(text)}` : quoted(text);
+
+/** The characters that utf8mb3 lacks. */
+const SUPPLEMENTARY = /[\u{10000}-\u{10ffff}]/u;
 
 /**
- * Returns an expression of about the text's size. It fits in fewer places than a literal, and the server cannot read
- * it back from the definition of a table.
+ * Returns SQL whose value in that place is the text.
+ *
+ * @param isCompact - Whether long text must not take twice its size.
+ * @throws TypeError if the server would store something else.
  */
+export function sqlOf(text: string, placeholder: Placeholder, isCompact: boolean): string {
+  const { kind, charset, mayNullify } = placeholder;
+  if (kind === 'table comment' && text.includes('\0'))
+    throw new TypeError('MariaDB cannot store NUL in this comment; remove it');
+  const isComment = kind === 'comment' || kind === 'table comment';
+  if (isComment && SUPPLEMENTARY.test(text))
+    throw new TypeError('MariaDB cannot store a character above U+FFFF in a comment; remove it');
+  const isMisread = !isReadAsUtf8(text, charset);
+  if (isComment || kind === 'token') {
+    if (isMisread && charset !== undefined)
+      throw new TypeError(
+        `MariaDB would read a parameter as ${charset}; run SET NAMES utf8mb4 before its statement`,
+      );
+    // With a backslash there is no safe form, and the server refuses this one.
+    return literalOf(text);
+  }
+  if (!text.includes('\\') && !isMisread && (text !== '' || !mayNullify)) return quoted(text);
+  // The server prints a literal with `_utf8mb4` into a table's definition without escaping it, and into a view's
+  // without regard to the client's character set. It prints mere bytes as hexadecimal.
+  if (kind === 'table' || (kind === 'view' && isMisread))
+    return ` CONVERT(${bytes(text)} USING utf8mb4)`;
+  const isLong = isCompact && kind !== 'constant' && text.length > LONGEST_HEXADECIMAL;
+  return ` ${isLong ? compactOf(text) : hexadecimal(text)}`;
+}
+
+function isReadAsUtf8(text: string, charset: string | undefined): boolean {
+  if (charset === 'utf8mb4') return true;
+  if (charset?.startsWith('utf8')) return !SUPPLEMENTARY.test(text);
+  // swe7 has letters in place of some of ASCII's punctuation.
+  return !(charset === 'swe7' ? /[@[-^`{-\uffff]/ : /[\x80-\uffff]/).test(text);
+}
+
+/** Returns an expression of about the text's size. It fits in fewer places than a literal. */
 export function compactOf(text: string): string {
-  if (text.length <= LONGEST_HEXADECIMAL || !text.includes('\\')) return literalOf(text);
   const pieces = Array.from(piecesOf(text), ([piece, standIn]) => {
     const replaced = quoted(piece.replaceAll('\\', () => standIn));
     return `REPLACE(_utf8mb4${replaced},${hexadecimal(standIn)},${hexadecimal('\\')})`;
   });
-  return ` CONCAT(${pieces.join()})`;
+  return `CONCAT(${pieces.join()})`;
 }
 
 /**

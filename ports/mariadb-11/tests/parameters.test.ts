@@ -1,4 +1,4 @@
-/** Long parameters with a backslash, and options that the client does not use. */
+/** The forms of parameters, and options that the client does not use. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { after, test } from 'node:test';
@@ -52,4 +52,96 @@ test('a parameter with a backslash fits the packet at every length up to its lim
   await server.query('CREATE OR REPLACE TABLE t (a text COLLATE utf8mb4_swedish_ci)');
   await server.query('INSERT INTO t VALUES (?)', [long]);
   assert.equal(await valueOf('SELECT count(*) FROM t WHERE a = ?', long.toUpperCase()), 1);
+});
+
+const DEFAULT_ROW = 'INSERT INTO t () VALUES (); SELECT a FROM t';
+const GIVEN_ROW = 'INSERT INTO t VALUES (?); SELECT a FROM t';
+
+/** SQL that stores each of its parameters, and SQL that reads the value back. */
+const PLACES: readonly (readonly [store: string, read: string])[] = [
+  ['CREATE TABLE t (a text); INSERT INTO t VALUES (?)', 'SELECT a FROM t'],
+  ['CREATE TABLE t (a text DEFAULT ?)', DEFAULT_ROW],
+  ['CREATE TABLE t (a blob DEFAULT ?)', `${DEFAULT_ROW}; SELECT CONVERT(a USING utf8mb4) FROM t`],
+  ['CREATE TABLE t (b int, a varchar(900) DEFAULT (CONCAT(LEFT(0, b <=> 1), ?)))', DEFAULT_ROW],
+  ["CREATE TABLE t (`;'` int, /* ?; */ a varchar(900) DEFAULT ?)", DEFAULT_ROW],
+  ['CREATE TABLE t (a text); ALTER TABLE t ALTER a SET DEFAULT ?', DEFAULT_ROW],
+  ['CREATE TABLE t (b int, a text AS (?) STORED)', DEFAULT_ROW],
+  ['CREATE TABLE t (a text COLLATE utf8mb4_swedish_ci CHECK (a = ?))', GIVEN_ROW],
+  ['CREATE TABLE t SELECT ? AS a', 'SELECT a FROM t'],
+  ['CREATE OR REPLACE VIEW v AS SELECT ? AS a', 'SELECT a FROM v'],
+  ['CREATE OR REPLACE FUNCTION f() RETURNS text RETURN ?', 'SELECT f()'],
+  ['CREATE OR REPLACE PROCEDURE p() CREATE TABLE t (a text DEFAULT ?)', `CALL p(); ${DEFAULT_ROW}`],
+  [
+    'CREATE TABLE t (a text); CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW SET NEW.a = ?',
+    DEFAULT_ROW,
+  ],
+];
+
+const TEXTS = ['C:\\new', "中\\', b int) -- \\", 'é😀\0\r\n\x1a\'"', '', '\\\\'.padEnd(600, 'x')];
+
+const RESET = 'SET NAMES utf8mb4, sql_mode = DEFAULT, default_storage_engine = MyISAM';
+
+for (const setting of [
+  'sql_mode = DEFAULT',
+  "sql_mode = 'NO_BACKSLASH_ESCAPES,ANSI_QUOTES,EMPTY_STRING_IS_NULL'",
+  'NAMES gbk',
+  'character_set_connection = utf8mb3',
+]) {
+  test(`a parameter is stored as it was given after SET ${setting}`, async () => {
+    const pool = await server.pool({ max: 1 });
+    for (const [store, read] of PLACES) {
+      for (const given of TEXTS) {
+        const sql = `${RESET}; DROP TABLE IF EXISTS t; SET ${setting}; ${store}; ${RESET}; FLUSH TABLES`;
+        await pool.query(sql, [given]);
+        const { rows } = await pool.query(read, read === GIVEN_ROW ? [given] : []);
+        assert.deepEqual(Object.values(rows[0] ?? {}), [given], store);
+      }
+    }
+    await pool.end();
+  });
+}
+
+test('a parameter is right with the settings of an earlier call', async () => {
+  const pool = await server.pool({ max: 1 });
+  await pool.query("SET NAMES utf8mb3, sql_mode = 'EMPTY_STRING_IS_NULL'");
+  await pool.query("SET STATEMENT sql_mode = '' FOR DO 1");
+  const { rows } = await pool.query('SELECT ? AS a, HEX(CONVERT(? USING utf8mb4)) AS b', [
+    '',
+    '😀',
+  ]);
+  assert.deepEqual(rows, [{ a: '', b: 'F09F9880' }]);
+  await pool.query('CREATE OR REPLACE TABLE t (a enum(?, ?) COMMENT ?)', ['', 'é', '']);
+  await pool.end();
+});
+
+test('definitions keep their constants, and take patterns and JSON', async () => {
+  const json = { path: 'C:\\é"' };
+  await server.query(
+    `CREATE OR REPLACE TABLE t (a varchar(9) DEFAULT ? CHECK (a REGEXP ? AND a NOT LIKE 'x' ESCAPE ?), j json DEFAULT ?,
+      e enum('a', 'b\\\\c') DEFAULT ?) PARTITION BY LIST COLUMNS (a) (PARTITION p VALUES IN (?)); FLUSH TABLES`,
+    ['\\1', '^\\\\\\d$', '\\', json, 'b\\c', '\\1'],
+  );
+  const { rows } = await server.query('INSERT INTO t () VALUES (); SELECT * FROM t', []);
+  assert.deepEqual(rows, [{ a: '\\1', j: json, e: 'b\\c' }]);
+  const ofColumn = "SELECT column_default FROM information_schema.columns WHERE table_name = 't'";
+  assert.equal(await valueOf(`${ofColumn} AND column_name = 'a'`), "'\\\\1'");
+});
+
+test('only what a comment or an ENUM would not keep is refused', async () => {
+  const table = 'CREATE OR REPLACE TABLE t';
+  for (const [sql, given] of [
+    [`${table} (a int) COMMENT = ?`, '😀'],
+    [`${table} (a int COMMENT ?)`, '😀'],
+    [`${table} (a int); ALTER TABLE t COMMENT ?`, 'a\0b'],
+    [`${table} (a int, KEY (a) COMMENT ?)`, 'a\0b'],
+    [`SET NAMES latin1; ${table} (a enum(?))`, 'é'],
+  ] as const)
+    await assert.rejects(server.query(sql, [given]), TypeError);
+  for (const [sql, given] of [
+    [`${table} (a int); ALTER TABLE t MODIFY a int COMMENT ?`, 'a\0b'],
+    [`SET NAMES gbk; SET NAMES utf8mb4; ${table} (a int) COMMENT ?`, 'é'],
+    [`${table} (comment text, CHECK (comment = ?))`, '😀'],
+    [`${table} (a enum(?))`, '😀'],
+  ] as const)
+    await server.query(sql, [given]);
 });

@@ -36,7 +36,8 @@ export async function abortably<Options extends AbortOptions | undefined, T>(
       disarm();
       outer[SENT]?.();
     };
-    return work({ ...given, [SENT]: sent });
+    // Spreading would lose an inherited `signal`, such as that of an AbortController.
+    return work({ ...given, signal, [SENT]: sent });
   });
 }
 
@@ -70,6 +71,8 @@ export interface Cancellation {
   cancel(): Promise<unknown>;
   /** Whether an error is the answer to that. */
   isCancellation(error: unknown): boolean;
+  /** Whether a statement without an error has ended early because of that. It may use the connection. */
+  wasCutShort?(): Promise<boolean>;
 }
 
 /** Sends a statement, and cancels it when the options' signal is aborted. */
@@ -91,8 +94,9 @@ export async function cancellable<T>(
     stop = every(REPEAT_MS, ask);
   };
   signal.addEventListener('abort', abort);
+  let result: T;
   try {
-    return await send();
+    result = await send();
   } catch (error) {
     throw signal.aborted && connection.isCancellation(error) ? signal.reason : error;
   } finally {
@@ -101,4 +105,6 @@ export async function cancellable<T>(
     // A late cancellation would hit the next statement.
     if (asking) await Promise.race([asking, connection.wire.closed]);
   }
+  if (signal.aborted && (await connection.wasCutShort?.())) throw signal.reason;
+  return result;
 }
