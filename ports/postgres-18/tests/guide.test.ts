@@ -30,7 +30,8 @@ write(
   'index.html',
   `<ul></ul><script type="module">
   window.load = { db: () => import('./db.js'), list: () => import('./list.js'),
-    kysely: () => import('./kysely.js'), rescue: () => import('./rescue.js') };
+    kysely: () => import('./kysely.js'), rescue: () => import('./rescue.js'),
+    backup: () => import('./backup.js') };
 </script>`,
 );
 
@@ -97,6 +98,67 @@ test('two new tabs migrate once beside an old one, stay current, and replace the
     'const { dumpWhatMatters, replaceDisk } = await load.rescue(); await replaceDisk(await dumpWhatMatters()); await load.list()',
   );
   await shows(last, 'firstsecondthirdunheard');
+});
+
+const ROLES = `CREATE ROLE "Read'er" NOINHERIT; CREATE ROLE ada LOGIN BYPASSRLS PASSWORD 'secret';
+  GRANT "Read'er" TO ada WITH SET false; GRANT pg_monitor TO ada; ALTER TABLE notes OWNER TO ada;
+  GRANT SELECT ON notes TO "Read'er"; CREATE POLICY own ON notes TO "Read'er" USING (true);
+  INSERT INTO notes VALUES ('keep me')`;
+
+/** An expression for the rows, and all that names a role. */
+const STATE = `server.psql(['-Atc', ${JSON.stringify(`TABLE notes; TABLE pg_policies;
+  SELECT to_jsonb(a) - 'oid' FROM pg_authid a ORDER BY rolname;
+  SELECT roleid::regrole::text, member::regrole::text, set_option FROM pg_auth_members ORDER BY 1, 2;
+  SELECT relowner::regrole, relacl FROM pg_class WHERE relname = 'notes'`)}])`;
+
+test('the rescue keeps roles, and keeps the disk if the dump does not load', async (t) => {
+  const open = await visitor(t);
+  const tab = await open(1);
+  const stateOfDisk = async (): Promise<unknown> =>
+    await run(
+      await open(1),
+      `const { server } = await load.db(); return await ${STATE}.finally(() => server.stop())`,
+    );
+  const before = await run(
+    tab,
+    `const { server } = await load.db(); await server.query(${JSON.stringify(ROLES)});
+    return await ${STATE}.finally(() => server.stop())`,
+  );
+  const errors = await run(
+    tab,
+    `rescue = await load.rescue(); dump = await rescue.dumpWhatMatters();
+    const [text, errors] = [await dump.text(), []];
+    for (const bad of [text.replace(/^CREATE ROLE ada.*/m, ''), text.slice(0, text.indexOf('COPY public.notes')), '',
+      text.replaceAll('notes', 'other')])
+      errors.push(await rescue.replaceDisk(new File([bad], 'bad.sql')).catch(String));
+    return errors.join()`,
+  );
+  assert.match(String(errors), /"ada" does not.*incomplete.*incomplete.*"notes" does not/s);
+  assert.equal(await stateOfDisk(), before);
+  await run(tab, 'await rescue.replaceDisk(dump)');
+  assert.equal(await stateOfDisk(), before);
+});
+
+test('an exported file replaces the data of all tabs, unless it is cut', async (t) => {
+  const open = await visitor(t);
+  const [owner, other] = [await open(1), await open(1)];
+  for (const tab of [owner, other]) await run(tab, '({ server } = await load.db())');
+  await run(owner, `await server.query(${JSON.stringify(ROLES)})`);
+  const before = await run(owner, `return await ${STATE}`);
+  const notes = await run(
+    other,
+    `backup = await load.backup();
+    // The link's file, in place of its download.
+    const href = new Promise((resolve) => (HTMLAnchorElement.prototype.click = function () { resolve(this.href); }));
+    await backup.exportNotes(server);
+    file = await (await fetch(await href)).blob();
+    await server.query("UPDATE notes SET body = 'later'");
+    const error = await backup.importNotes(server, file.slice(0, -200)).catch(String);
+    return [error, (await server.query('TABLE notes')).rows]`,
+  );
+  assert.deepEqual(notes, ['Error: The backup is incomplete.', [{ body: 'later' }]]);
+  await run(other, 'await backup.importNotes(server, file)');
+  assert.equal(await run(owner, `return await ${STATE}`), before);
 });
 
 test("Kysely's migrator runs once from two new tabs beside an old one", async (t) => {
