@@ -129,9 +129,10 @@ class Statement {
     let { charset } = before;
     for (const [, setting = '', value = ''] of code.matchAll(SETS_CHARSET)) {
       const [name] = /^(?!default|binary)[a-z][a-z\d]+/.exec(value) ?? [];
-      if (name !== 'utf8mb4' || setting === 'names') charset = name;
-      // The connection gets the character set of the database.
-      else if (!setting.endsWith('=')) charset = undefined;
+      // Only NAMES sets both the client's and the connection's. The other one may be anything.
+      const isOtherUtf8 = setting.endsWith('=') && charset === 'utf8mb4';
+      const isKnown = setting === 'names' || isOtherUtf8 || name?.startsWith('utf8') === false;
+      charset = isKnown ? name : undefined;
     }
     return { charset, mayNullify: before.mayNullify || code.includes('sql_mode') };
   }

@@ -20,7 +20,7 @@ export function checkDumpEnd(script: Script, name: string): void {
   const warn = (opening: string): void => warnOfOpenDump(script, `${opening} complete`);
   const lastLine = /^--\r?\n(-- P.*)$/.exec(text)?.[1];
   if (lastLine && ['dump', 'cluster dump'].some((end) => (TITLE + end).startsWith(lastLine)))
-    return warn(`${TITLE}dump`);
+    warn(`${TITLE}dump`);
   if (!text.includes(TITLE)) return;
   const { comments, unfinished } = outlineOf(text, TITLE);
   const open = new Set<string>();

@@ -13,7 +13,7 @@ const program = await nativeProgram('mariadb-dump');
 const source = await start({
   init: String.raw`CREATE TABLE t (a text) ENGINE = Aria;
     INSERT INTO t VALUES ('é😀;'), ('it''s\\'), ('\n-- Dump completed');
-    CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW SET NEW.a = NEW.a`,
+    CREATE DEFINER = root@localhost TRIGGER g BEFORE INSERT ON t FOR EACH ROW SET NEW.a = NEW.a`,
 });
 const dumpWith = (...args: string[]): string =>
   runNative(program, source, '--host=127.0.0.1', ...args, 'test').toString();

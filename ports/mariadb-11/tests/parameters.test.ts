@@ -85,7 +85,7 @@ for (const setting of [
   'sql_mode = DEFAULT',
   "sql_mode = 'NO_BACKSLASH_ESCAPES,ANSI_QUOTES,EMPTY_STRING_IS_NULL'",
   'NAMES gbk',
-  'character_set_connection = utf8mb3',
+  'character_set_client = gbk, character_set_connection = utf8mb3',
 ]) {
   test(`a parameter is stored as it was given after SET ${setting}`, async () => {
     const pool = await server.pool({ max: 1 });
