@@ -37,6 +37,31 @@ test('strict stops before migrate, with the words that correct it, and an idle c
   assert.match(await run(`${tool} ${fix} -- true`), UNUSED);
 });
 
+test('strict stops node:test before a hook or a connection can use what a set-up module has loaded', async (t) => {
+  const late = `${TEST} --import ./setup.mjs`;
+  const { run } = shellIn(t, project.directory, {
+    'env/.env': 'QUEUE_HOST=127.0.0.1\nQUEUE_PORT=6379',
+    'setup.mjs': `await 0; process.loadEnvFile('env/.env');`,
+    'servers.mjs': servers(`strict: true, variables: JSON.parse(process.env.VARIABLES ?? '{}')`),
+    'hook.test.mjs': `import { after, before, test } from 'node:test';
+      for (const add of [before, test, after]) add(() => console.log('RAN'));`,
+    'connect.test.mjs': `import { connect } from 'node:net';
+      connect(new URL(process.env.REDIS_URL).port, '127.0.0.1').unref(); console.log('RAN');`,
+  });
+  const printed = await run(late, 1);
+  assert.equal(
+    count(printed, /backtab: redis: .* through QUEUE_HOST, QUEUE_PORT; replace/),
+    2,
+    printed,
+  );
+  assert.doesNotMatch(printed, /RAN/);
+  for (const variables of [{ QUEUE_PORT: '{port}' }, { QUEUE_HOST: false, QUEUE_PORT: false }])
+    assert.match(
+      await run(`VARIABLES='${JSON.stringify(variables)}' ${late} hook.test.mjs`),
+      /RAN/,
+    );
+});
+
 test('node:test reports unused servers only after its last file', async (t) => {
   const { run } = shellIn(t, project.directory, {
     'servers.mjs': servers(),

@@ -43,6 +43,35 @@ test('concurrent runs of node:test leave an entry that the next one uses', async
   assert.match(await run('rm migrations.log; node a.test.mjs && ! test -e migrations.log'), REUSED);
 });
 
+test("`with` migrates again after a change to what the user's own server imports", async (t) => {
+  const { cwd, run } = shellIn(t, project.directory, {
+    'value.mjs': `export default '1';`,
+    'own.mjs': `import * as redis from '@backtab/redis'; import value from './value.mjs';
+      export const { validate } = redis;
+      export async function start(options) {
+        const server = await redis.start(options);
+        if (!options.from) await server.command('SET', 'n', value);
+        return server;
+      }`,
+  });
+  const command = `node ${backtabCommand} with ./own.mjs reuse=true -- sh -c 'redis-cli -u $REDIS_URL GET n'`;
+  assert.equal(await run(command), '1\n');
+  assert.match(await run(command), /reused the data.*\n1\n$/);
+  writeFileSync(join(cwd, 'value.mjs'), `export default '2';`);
+  assert.equal(await run(command), '2\n');
+});
+
+test('test files that each call forNodeTest share one migration, until one of them changes', async (t) => {
+  const text = `import { test } from 'node:test'; import { forNodeTest, server } from 'backtab/test';
+    forNodeTest({ redis: { reuse: true, watch: 'n', migrate: '${MIGRATE}' } });
+    test('a', () => server().command('PING'));`;
+  const { run } = shellIn(t, project.directory, { n: '1', 'a.test.mjs': text, 'b.test.mjs': text });
+  const command = 'node --test --test-concurrency=2 > output && wc -l < migrations.log';
+  assert.equal(await run(command), '1\n');
+  assert.equal(await run(command), '1\n');
+  assert.equal(await run(`echo >> b.test.mjs; ${command}`), '2\n');
+});
+
 test('data is not kept if migrate also writes to a server without reuse', async (t) => {
   const { run } = shellIn(t, project.directory, {
     n: '1',

@@ -7,6 +7,7 @@ import { isForeign } from '../common/package-name.ts';
 import { dictionary, JsonValue, list, oneOf, optional } from '../json.ts';
 import { runtimeProblem } from '../nodejs/engine.ts';
 import type { Replaceable } from '../server/options.ts';
+import type { Caller } from './caller.ts';
 import { readVariables, withSwitches } from './own-options.ts';
 import type { Templates } from './variables/variables.ts';
 
@@ -39,15 +40,15 @@ export interface TestServerOptions {
   readonly variables?: Replaceable;
   /**
    * If `true`, the run stops before `migrate` and the tests if a variable points at another server of this kind,
-   * and `variables` does not name it. By default that is a warning. If the server's package has its own option
-   * `strict`, the package gets this value instead.
+   * and `variables` does not name it. By default that is a warning. The variables are checked again after the
+   * set-up files. If the server's package has its own option `strict`, the package gets this value instead.
    */
   readonly strict?: unknown;
   /**
    * If `true`, later runs begin with this run's migrated data, until backtab, the package, the options, a lock file,
-   * or a file of `migrations` or `watch` changes. With `migrate`, it needs `watch`. It is off by default, because
-   * migrations can read the clock. If the server's package has its own option `reuse`, the package gets this value
-   * instead.
+   * the runner's configuration, the calling file, or a file of `migrations` or `watch` changes. Each project has its
+   * own data. With `migrate`, it needs `watch`. It is off by default, because migrations can read the clock. If the
+   * server's package has its own option `reuse`, the package gets this value instead.
    */
   readonly reuse?: unknown;
   /** The files and folders that `migrate` reads, for `reuse` and watch mode. In watch mode, the default is the whole project. */
@@ -97,6 +98,7 @@ export interface Configuration {
   readonly root: string;
   readonly isWatching: boolean;
   readonly servers: readonly ServerPlan[];
+  readonly caller?: Caller | undefined;
 }
 
 /** Each copy has its own of these, or the pool's process cannot use them. */

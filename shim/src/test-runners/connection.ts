@@ -160,15 +160,30 @@ export class Connection {
 }
 
 /** Warns at the end of a run if its tests have not used the servers of a configuration. */
-export async function reportUnused(configuration: string): Promise<void> {
+export async function reportUnused(configurations: Iterable<string>): Promise<void> {
+  // `reuse` gives each project its own pool, but a project need not use the servers that it inherits.
+  const groups = Map.groupBy(configurations, (json) =>
+    // cast: a runner's integration has written it.
+    JSON.stringify({ ...(JSON.parse(json) as Configuration), caller: undefined }),
+  );
+  for (const group of groups.values()) {
+    const usages = (await Promise.all(group.map(usageOf))).filter((each) => each !== undefined);
+    const [first] = usages;
+    const isUnused = usages.every(({ warning }) => warning !== undefined);
+    if (isUnused && first?.warning !== undefined && first.reports === 1)
+      printProminently(first.warning);
+  }
+}
+
+async function usageOf(configuration: string): Promise<Usage | undefined> {
   let socket: Socket | undefined;
   try {
     socket = await open(addressOf(configuration));
     // cast: the answer to this request.
-    const usage = (await new Connection(socket, print).request({ type: 'report' })) as Usage;
-    if (usage.warning !== undefined && usage.reports === 1) printProminently(usage.warning);
+    return (await new Connection(socket, print).request({ type: 'report' })) as Usage;
   } catch {
     // No file has started the pool, or it has ended.
+    return undefined;
   } finally {
     socket?.destroy();
   }

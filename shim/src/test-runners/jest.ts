@@ -1,12 +1,15 @@
 import { dirname, resolve } from 'node:path';
+import { callerOf, filesAbove } from './caller.ts';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
 import { guardJest, jestConfigModule, setupFile } from './guard/jest-guard.ts';
 import { callingFiles, originOf } from './migrate-function.ts';
+import { mayHave } from './own-options.ts';
 import { CONFIGURATION_KEY, OWNER_VARIABLE } from './test-file.ts';
 
 /** What is used of Jest's configuration. */
 interface JestConfig {
   readonly rootDir?: string;
+  readonly displayName?: unknown;
   readonly watch?: boolean;
   readonly watchAll?: boolean;
   readonly projects?: unknown;
@@ -41,7 +44,11 @@ export function forJest<Config extends object>(servers: TestServers, config?: Co
   });
   const plans = planServers(servers, root, origin);
   guardJest(plans);
-  const configuration: Omit<Configuration, 'owner'> = { root, isWatching, servers: plans };
+  const caller = callerOf(plans, JSON.stringify([given.displayName]), () => [
+    ...files,
+    ...configurationFiles(root),
+  ]);
+  const configuration: Omit<Configuration, 'owner'> = { root, isWatching, servers: plans, caller };
   // Jest would key its cache of transformed files by it, if it were in the configuration.
   process.env[OWNER_VARIABLE] = String(process.pid);
   // cast: these are members of every configuration.
@@ -49,6 +56,23 @@ export function forJest<Config extends object>(servers: TestServers, config?: Co
     ...given,
     globals: { ...given.globals, [CONFIGURATION_KEY]: JSON.stringify(configuration) },
     setupFiles: [setupFile('jest-setup'), ...(given.setupFiles ?? [])],
-    setupFilesAfterEnv: [setupFile('jest-hooks'), ...(given.setupFilesAfterEnv ?? [])],
+    setupFilesAfterEnv: [
+      setupFile('jest-hooks'),
+      ...(given.setupFilesAfterEnv ?? []),
+      ...(mayHave(plans, 'strict') ? [setupFile('strict-setup')] : []),
+    ],
   } as Config;
+}
+
+/** The files that Jest may be reading. A preset, or a module that the configuration imports, is called by none of them. */
+function configurationFiles(root: string): string[] {
+  const named = process.argv.flatMap((word, index) =>
+    /^(-c|--config)$/.test(process.argv[index - 1] ?? '')
+      ? word
+      : (/^(?:-c|--config)=(.+)/.exec(word)?.[1] ?? []),
+  );
+  return [
+    ...named.map((path) => resolve(path)),
+    ...[root, process.cwd()].flatMap((each) => filesAbove(each, /^jest\.config\.\w+$/)),
+  ];
 }

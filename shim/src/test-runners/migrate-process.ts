@@ -1,8 +1,10 @@
 /** The process that calls a function in `migrate`. Its argument is a {@link Job}, as JSON. */
+import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { exitOnUncaughtException, finish } from '../nodejs/exit.ts';
 import type { MigratedServer, Origin } from './configuration.ts';
+import { loadedModules } from './loaded-modules.ts';
 import { callsOf } from './migrate-function.ts';
 
 /** What the pool asks for. */
@@ -10,6 +12,8 @@ interface Job {
   readonly origin: Origin;
   readonly name: string;
   readonly server: MigratedServer;
+  /** For `reuse`, the file that gets the paths of the modules that were loaded, as JSON. */
+  readonly modulesFile?: string;
 }
 
 async function load(origin: Origin): Promise<unknown> {
@@ -36,7 +40,15 @@ async function load(origin: Origin): Promise<unknown> {
 
 exitOnUncaughtException();
 // cast: the pool has written it.
-const { origin, name, server } = JSON.parse(String(process.argv.pop())) as Job;
+const { origin, name, server, modulesFile } = JSON.parse(String(process.argv.pop())) as Job;
+// The function may end the process itself.
+process.once('exit', () => {
+  try {
+    if (modulesFile !== undefined) writeFileSync(modulesFile, JSON.stringify(loadedModules()));
+  } catch {
+    // The data is then not kept.
+  }
+});
 const calls = callsOf(origin.key);
 try {
   // Only the call matters, and a file that makes it need not be a whole configuration.

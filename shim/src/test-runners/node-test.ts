@@ -1,17 +1,22 @@
+import { createHook } from 'node:async_hooks';
 import {
   MessageChannel,
   receiveMessageOnPort,
   Worker,
   type MessagePort,
 } from 'node:worker_threads';
+import { exitNow } from '../nodejs/exit.ts';
+import { messageOf } from '../thrown.ts';
+import { callerOf } from './caller.ts';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
 import { Connection, print, workerId } from './connection.ts';
 import { isGuardOff } from './guard/guard.ts';
 import { callingFiles, originOf } from './migrate-function.ts';
-import { countFiles } from './node-test-files.ts';
+import { countFiles, siblingFiles } from './node-test-files.ts';
 import { addressOf, INHERITED, type Lease, type Usage } from './protocol.ts';
 import { checkOpenSockets } from './socket-rules.ts';
 import { TestFile } from './test-file.ts';
+import { refuseLateStrays } from './variables/late-strays.ts';
 import { printProminently } from './variables/unused.ts';
 
 /** What the thread of lease-thread.ts gets. */
@@ -32,15 +37,17 @@ export interface LeaseData {
 export function forNodeTest(servers: TestServers): void {
   const { env } = process;
   const root = process.cwd();
-  const caller = callingFiles().at(-1) ?? '';
+  const files = callingFiles();
+  const outermost = files.at(-1) ?? '';
   const plans = planServers(
     servers,
     root,
-    originOf(servers, caller, { runner: 'node', execArgv: loaderOptions() }),
+    originOf(servers, outermost, { runner: 'node', execArgv: loaderOptions() }),
   );
   const hasFunction = plans.some(({ migrate }) => typeof migrate === 'object');
+  const isInTestFile = outermost === process.argv[1];
   // The process of such a function would run that file's tests.
-  if (caller === process.argv[1] && hasFunction)
+  if (isInTestFile && hasFunction)
     throw new TypeError(
       'a function in migrate cannot be in a test file; call forNodeTest in a module that the file imports first',
     );
@@ -54,7 +61,9 @@ export function forNodeTest(servers: TestServers): void {
   if (env[INHERITED] === mark || env[INHERITED] === INHERITED) return;
   const owner = context === undefined ? process.pid : process.ppid;
   const isWatching = env['WATCH_REPORT_DEPENDENCIES'] !== undefined;
-  const plain: Configuration = { owner, root, isWatching, servers: plans };
+  // Test files that each make the call must still share one pool.
+  const caller = callerOf(plans, '', () => [...files, ...(isInTestFile ? siblingFiles() : [])]);
+  const plain: Configuration = { owner, root, isWatching, servers: plans, caller };
   const configuration = JSON.stringify(plain);
   const lease = leaseBlocking(configuration);
   env[INHERITED] = mark;
@@ -65,8 +74,10 @@ export function forNodeTest(servers: TestServers): void {
   // Unlike in the other runners, the user's modules may have run with the user's own variables.
   checkOpenSockets();
   const { after, beforeEach, afterEach } = process.getBuiltinModule('node:test');
+  const endSetUp = watchSetUp(lease);
   const endings = new WeakMap<AbortSignal, () => Promise<void>>();
   beforeEach(async ({ signal, fullName }) => {
+    endSetUp();
     if (signal.aborted) return;
     let ending: Promise<void> | undefined;
     const end = (): Promise<void> => (ending ??= file.endTest(fullName));
@@ -85,9 +96,37 @@ export function forNodeTest(servers: TestServers): void {
     const usage = (await file.request({ type: 'report' }).catch(() => undefined)) as
       | Usage
       | undefined;
-    if (usage?.warning !== undefined && usage.reports === countFiles(caller))
+    if (usage?.warning !== undefined && usage.reports === countFiles(outermost))
       printProminently(usage.warning);
   });
+}
+
+/**
+ * The second check of `strict`. node:test does not say when its set-up modules have run, so this checks before each
+ * hook and connection, until the result is called for the first test. It exits, since `after` hooks run despite an error.
+ */
+function watchSetUp(lease: Lease): () => void {
+  if (!lease.targets.some(({ strict }) => strict)) return () => undefined;
+  let isWatching = true;
+  const check = (): void => {
+    try {
+      if (isWatching) refuseLateStrays(lease, process.env);
+    } catch (error) {
+      isWatching = false;
+      print(messageOf(error));
+      exitNow(1);
+    }
+  };
+  const hook = createHook({
+    init(_, type) {
+      if (type === 'Test' || type === 'TCPWRAP') check();
+    },
+  }).enable();
+  return () => {
+    check();
+    isWatching = false;
+    hook.disable();
+  };
 }
 
 /** Node's options without those that run tests, watch files or open a debugger, and without their values. */

@@ -59,6 +59,10 @@ export function withSwitches(
   return { ...plan, options, reuse, strict };
 }
 
+/** Whether a server may have such an option. Only the pool knows that for another's package. */
+export const mayHave = (plans: readonly ServerPlan[], key: 'reuse' | 'strict'): boolean =>
+  plans.some((plan) => Boolean(plan[key] ?? plan.options[key]));
+
 function withVariables(
   plan: ServerPlan,
   module: ServerPackage,

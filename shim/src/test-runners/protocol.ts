@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
+import type { Target } from './variables/variables.ts';
 
 /** What a test file knows of one server. */
 export interface ServerDescription {
@@ -22,6 +23,8 @@ export interface ServerDescription {
 /** The servers of a test file. */
 export interface Lease {
   readonly servers: readonly ServerDescription[];
+  /** The same servers, as the rules for variables see them. */
+  readonly targets: readonly Target[];
   /** The variables to set, or to remove. */
   readonly env: Readonly<Record<string, string | undefined>>;
 }

@@ -2,9 +2,11 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { JsonValue } from '../json.ts';
 import { mainRealm } from '../nodejs/globals.ts';
+import { callerOf, filesAbove } from './caller.ts';
 import { planServers, type Configuration, type TestServers } from './configuration.ts';
 import { guardedOf } from './guard/guard.ts';
-import { originOf } from './migrate-function.ts';
+import { callingFiles, originOf } from './migrate-function.ts';
+import { mayHave } from './own-options.ts';
 import { CONFIGURATION_KEY } from './test-file.ts';
 
 /** The member of a project's `env` that tells the guard its servers. */
@@ -24,10 +26,19 @@ export interface VitestPlugin {
   readonly name: string;
 }
 
+/** What is used of Vite's configuration. */
+interface ViteConfig {
+  readonly configFile?: string;
+  /** The files that it has bundled with that one. */
+  readonly configFileDependencies: readonly string[];
+  readonly mode: string;
+  readonly server: { readonly fs: { allow: string[] } };
+}
+
 /** What {@link addSetupFile} uses of a project. */
 export interface WithSetupFiles {
   readonly config: { setupFiles: string[] };
-  readonly vite?: { readonly config: { readonly server: { readonly fs: { allow: string[] } } } };
+  readonly vite?: { readonly config: ViteConfig };
 }
 
 /** What is used of the argument of the hook `config`. */
@@ -42,11 +53,12 @@ interface Context {
     readonly config: {
       readonly root: string;
       readonly watch: boolean;
+      readonly workspace?: unknown;
       globalSetup: string[];
       forceRerunTriggers: string[];
     };
     readonly vite: {
-      readonly config: { readonly configFile?: string; readonly mode: string };
+      readonly config: ViteConfig;
       readonly watcher: { add(paths: readonly string[]): unknown };
     };
   };
@@ -67,6 +79,7 @@ interface Context {
  */
 export function forVitest(servers: TestServers): VitestPlugin {
   new JsonValue(servers, ['servers']).entries();
+  const calling = callingFiles();
   const guard = ownFile('vitest-guard.mjs');
   // Every version calls this hook, also for a root whose projects do not inherit plugins.
   const config = (user: UserConfig): object => {
@@ -89,11 +102,17 @@ export function forVitest(servers: TestServers): VitestPlugin {
     });
     const plans = planServers(servers, root, origin);
     const isWatching = vitest.config.watch;
-    const configuration: Configuration = { owner: process.pid, root, isWatching, servers: plans };
+    const caller = callerOf(plans, JSON.stringify([project.name, mode]), () => [
+      ...calling,
+      ...configurationFiles({ vitest, project }),
+    ]);
+    const owner = process.pid;
+    const configuration: Configuration = { owner, root, isWatching, servers: plans, caller };
     const json = JSON.stringify(configuration);
     project.provide(CONFIGURATION_KEY, json);
     // The user's own set-up files may import the application, which reads the variables.
     addSetupFile(project, 'vitest-setup.mts');
+    if (mayHave(plans, 'strict')) addSetupFile(project, 'strict-setup.mts', 'last');
     config.sequence.setupFiles = 'list';
     if (!isWatching) return;
     const watched = plans.flatMap(({ inputs, watch = [] }) => [...inputs, ...watch]);
@@ -105,11 +124,30 @@ export function forVitest(servers: TestServers): VitestPlugin {
   return plugin;
 }
 
-/** Makes a file of this package the first set-up file of a project. */
-export function addSetupFile({ config, vite }: WithSetupFiles, name: string): void {
-  config.setupFiles = [ownFile(name), ...config.setupFiles];
+/** Those of the root and of the project, with their imports, and the workspace file of Vitest 3. */
+function configurationFiles({ vitest, project }: Context): (string | undefined)[] {
+  const { root, workspace } = vitest.config;
+  return [
+    ...[vitest.vite, project.vite].flatMap((vite) => [
+      vite?.config.configFile,
+      ...(vite?.config.configFileDependencies ?? []),
+    ]),
+    ...(typeof workspace === 'string'
+      ? [resolve(root, workspace)]
+      : filesAbove(root, /^vitest\.(workspace|projects)\.\w+$/)),
+  ];
+}
+
+/** Makes a file of this package the first or last set-up file of a project. */
+export function addSetupFile(
+  { config, vite }: WithSetupFiles,
+  name: string,
+  place: 'first' | 'last' = 'first',
+): void {
+  const [own, others] = [ownFile(name), config.setupFiles];
+  config.setupFiles = place === 'first' ? [own, ...others] : [...others, own];
   // With jsdom, Vite serves no file outside the root unless it is told to.
-  vite?.config.server.fs.allow.push(ownFile(name));
+  vite?.config.server.fs.allow.push(own);
 }
 
 const ownFile = (name: string): string => slashed(fileURLToPath(new URL(name, import.meta.url)));

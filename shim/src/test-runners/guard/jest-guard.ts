@@ -4,8 +4,9 @@
  */
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import type { Configuration } from '../configuration.ts';
+import type { Configuration, ServerPlan } from '../configuration.ts';
 import { reportUnused } from '../connection.ts';
+import { mayHave } from '../own-options.ts';
 import { allowOwnServers, GUARD_SWITCH, RULES_VARIABLE } from '../socket-rules.ts';
 import { CONFIGURATION_KEY, withOwner } from '../test-file.ts';
 import { assign } from '../variables/variables.ts';
@@ -79,6 +80,7 @@ export function guardJest(servers: readonly Guarded[]): void {
       if (named || RULES_VARIABLE in variables)
         prepend(project.setupFiles, named ? 'jest-setup' : 'test-child');
       if (named) prepend(project.setupFilesAfterEnv, 'jest-hooks');
+      if (named && mayHave(named, 'strict')) makeLast(project.setupFilesAfterEnv, 'strict-setup');
       const key = JSON.stringify(variables);
       groups.set(key, [...(groups.get(key) ?? []), ...files]);
     }
@@ -98,12 +100,12 @@ export function guardJest(servers: readonly Guarded[]): void {
         await withVariables(JSON.parse(key) as NodeJS.ProcessEnv, run);
       }
     } finally {
-      await Promise.all([guard.stop(), ...Array.from(configurations, reportUnused)]);
+      await Promise.all([guard.stop(), reportUnused(configurations)]);
     }
   };
 }
 
-function serversOf({ globals }: Project): readonly Guarded[] | undefined {
+function serversOf({ globals }: Project): readonly ServerPlan[] | undefined {
   const json = globals[CONFIGURATION_KEY];
   // cast: `forJest` has written it.
   return typeof json === 'string' ? (JSON.parse(json) as Configuration).servers : undefined;
@@ -111,6 +113,12 @@ function serversOf({ globals }: Project): readonly Guarded[] | undefined {
 
 function prepend(files: string[], name: string): void {
   if (!files.includes(setupFile(name))) files.unshift(setupFile(name));
+}
+
+/** The files of a configuration follow those of its preset. */
+function makeLast(files: string[], name: string): void {
+  const others = files.filter((file) => file !== setupFile(name));
+  files.splice(0, files.length, ...others, setupFile(name));
 }
 
 async function withVariables(

@@ -34,13 +34,17 @@ export default async function setUp(own: Project): Promise<(() => Promise<void>)
   const remedy =
     'use Vitest 3.1 or newer with forVitest in the plugins of each project that needs one';
   const guard = await Guard.start(remedy, 'env');
-  const configurations = new Set<string>();
+  const envOf = ({ config }: Project) => ({ ...process.env, ...root.config.env, ...config.env });
+  // Whether servers were used depends on all projects that have them.
+  const configurations = new Set(
+    all
+      .filter((project) => !isGuardOff(envOf(project)))
+      .flatMap((project) => project.getProvidedContext?.()[CONFIGURATION_KEY] ?? []),
+  );
   for (const project of projects) {
     const { config } = project;
-    const env = { ...process.env, ...root.config.env, ...config.env };
+    const env = envOf(project);
     if (isGuardOff(env)) continue;
-    const configuration = project.getProvidedContext?.()[CONFIGURATION_KEY];
-    if (configuration !== undefined) configurations.add(configuration);
     const named = [project, root].flatMap(serversOf);
     const variables =
       named.length > 0
@@ -51,6 +55,6 @@ export default async function setUp(own: Project): Promise<(() => Promise<void>)
     if (RULES_VARIABLE in variables && runsInNode) addSetupFile(project, 'test-child.cjs');
   }
   return async () => {
-    await Promise.all([guard.stop(), ...Array.from(configurations, reportUnused)]);
+    await Promise.all([guard.stop(), reportUnused(configurations)]);
   };
 }

@@ -19,6 +19,7 @@ interface Started {
  * Resolves to the servers that it may have connected to. A server without `migrate` has only itself.
  *
  * @param directory - The pool's own.
+ * @param modulesFile - Gets the list of the modules that a function has loaded.
  * @throws Error if it fails, or may have migrated another server
  */
 export async function runMigrate(
@@ -26,8 +27,9 @@ export async function runMigrate(
   all: readonly Started[],
   root: string,
   directory: string,
+  modulesFile: string | undefined,
 ): Promise<ServerPlan[]> {
-  const script = scriptOf(own);
+  const script = scriptOf(own, modulesFile);
   if (script === undefined) return [own.plan];
   const settings = readSettings(process.env, root, true);
   // Its own server has the variables that two servers share.
@@ -53,13 +55,14 @@ export async function runMigrate(
   return [];
 }
 
-function scriptOf({
-  plan: { name, migrate },
-  server: { host, port, url, env },
-}: Started): Script | undefined {
+function scriptOf(
+  { plan: { name, migrate }, server: { host, port, url, env } }: Started,
+  modulesFile: string | undefined,
+): Script | undefined {
   if (migrate === undefined) return undefined;
   if (typeof migrate === 'string') return { title: `the command "${migrate}"`, command: migrate };
-  const job = JSON.stringify({ origin: migrate, name, server: { host, port, url, env } });
+  const server = { host, port, url, env };
+  const job = JSON.stringify({ origin: migrate, name, server, modulesFile });
   const args = [
     ...(migrate.runner === 'node' ? migrate.execArgv : []),
     runtimeScript('migrate-process.mjs'),

@@ -10,6 +10,7 @@ import type { Target } from '../variables/variables.ts';
 import { targetOf } from './environment.ts';
 import { fingerprintOf, projectFingerprint } from './fingerprint.ts';
 import { runMigrate } from './migrate-step.ts';
+import { digestOf } from './reuse-key.ts';
 import { Reuse, type Reach } from './reuse.ts';
 import { Source } from './source.ts';
 import { optionsOfCopy, Template, type Start } from './template.ts';
@@ -36,7 +37,12 @@ export class Migrations {
   constructor(configuration: Configuration, directory: string, check: Check) {
     this.#directory = directory;
     this.#check = check;
-    this.#configuration = configuration;
+    const { caller } = configuration;
+    // In watch mode the pool outlives an edit of these files, but keeps the variables that they had set before.
+    this.#configuration = {
+      ...configuration,
+      caller: caller && { ...caller, name: caller.name + digestOf(caller.files) },
+    };
   }
 
   /** Resolves to a template for each server. */
@@ -73,7 +79,7 @@ export class Migrations {
 
 /** Starts servers, migrates them, and stops them again, as far as the option `reuse` has no data. */
 export async function newTemplates(
-  { root, servers: plans }: Pick<Configuration, 'root' | 'servers'>,
+  { root, servers: plans, caller }: Pick<Configuration, 'root' | 'servers' | 'caller'>,
   directory: string,
   check?: Check,
 ): Promise<Template[]> {
@@ -86,7 +92,7 @@ export async function newTemplates(
       return { plan: withOwnOptions(given, module), start, file };
     }),
   );
-  const reuse = await Reuse.open(planned, root);
+  const reuse = await Reuse.open(planned, root, caller);
   const isNew = ({ plan }: Pick<Original, 'plan'>): boolean => !reuse.found.has(plan.name);
   // `migrate` gets all servers.
   const needsAll = planned.some((each) => isNew(each) && each.plan.migrate !== undefined);
@@ -130,13 +136,18 @@ export interface Original {
 /** Runs each server's `migrate` in order, unless its data was found. */
 export async function migrateAll(
   all: readonly Original[],
-  { found }: Reuse,
+  reuse: Reuse,
   root: string,
   directory: string,
 ): Promise<Reach> {
   const reach = new Map<ServerPlan, ServerPlan[]>();
-  for (const each of all.filter(({ plan }) => !found.has(plan.name)))
-    reach.set(each.plan, await named(each.plan, runMigrate(each, all, root, directory)));
+  for (const each of all.filter(({ plan }) => !reuse.found.has(plan.name))) {
+    const modulesFile = reuse.expectModules(each.plan, directory);
+    reach.set(
+      each.plan,
+      await named(each.plan, runMigrate(each, all, root, directory, modulesFile)),
+    );
+  }
   return reach;
 }
 

@@ -166,6 +166,7 @@ export class Pool {
       }));
     return {
       servers,
+      targets,
       env: variablesFor(targets, readSettings(process.env, root), this.#directory, quiet),
     };
   }

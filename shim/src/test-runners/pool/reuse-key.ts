@@ -1,12 +1,12 @@
 /** The key under which the option `reuse` keeps migrated data: a hash of all that this data is known to depend on. */
 import { createHash } from 'node:crypto';
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { version } from '../../common/version.ts';
+import { filesAbove, type Caller } from '../caller.ts';
 import type { ServerPlan } from '../configuration.ts';
-import { orNone } from '../native-clients/or-none.ts';
-import { parentsOf } from '../variables/settings.ts';
+import { families } from '../variables/families.ts';
 import { fingerprintOf, forEachFile } from './fingerprint.ts';
 
 /** A server, and the path of its package's module. */
@@ -28,15 +28,29 @@ const READS_FILE = /\\(ir?|include\w*|copy|lo_import)\s|^[ \t]*(source|\\\.)[ \t
 /** The options, and the members of mounts, whose text is a path. */
 const pathKeys = ['from', 'directory', 'archive'];
 
+/** The variables that differ between the runs or workers of one project. */
+const VOLATILE = /^(_|BACKTAB_.*|.*_(WORKER|POOL)_ID)$/;
+
+/** A migration gets the test server's address in these, whatever the user has set. */
+const addressNames = new Set(families.flatMap(({ variables }) => Object.keys(variables)));
+
+/** A larger watched file is taken for data, and is not searched for variables. */
+const MAX_SCRIPT_BYTES = 2 ** 20;
+
 /** Data that depends on something that no key covers. Its message has the remedy. */
 export class NotReusable extends Error {}
 
 /**
  * @param all - The servers of a configuration, also those without `reuse`, whose variables `migrate` gets.
+ * @param caller - `backtab with` has none.
  * @throws NotReusable
  */
-export function reuseKey(all: readonly Keyed[], root: string): string {
-  const hash = createHash('sha256').update(JSON.stringify([version, root]));
+export function reuseKey(all: readonly Keyed[], root: string, caller?: Caller): string {
+  if (caller?.files.length === 0)
+    throw new NotReusable('the file that names the servers is not known; name them in a module');
+  const hash = createHash('sha256').update(
+    JSON.stringify([version, root, caller?.name, digestOf(caller?.files ?? [])]),
+  );
   const addFiles = (
     paths: readonly string[],
     check?: (path: string, bytes: Buffer) => void,
@@ -47,22 +61,13 @@ export function reuseKey(all: readonly Keyed[], root: string): string {
       hash.update(`${path} ${bytes.length}\0`).update(bytes);
       check?.(path, bytes);
     });
-  for (const directory of [root, ...parentsOf(root)]) {
-    const names = orNone(() => readdirSync(directory)).filter((name) => LOCK_FILE.test(name));
-    addFiles(names.sort().map((name) => join(directory, name)));
-  }
+  addFiles(filesAbove(root, LOCK_FILE));
   for (const { plan, file } of all) {
     const { name, migrate, variables, watch = [] } = plan;
     const { text, paths, remote } = describe(plan.options, root);
-    hash.update(
-      JSON.stringify([
-        name,
-        text,
-        typeof migrate === 'object' ? migrate.source : migrate,
-        variables,
-        plan.reuse,
-      ]),
-    );
+    // A function's origin says which call of which file has made it.
+    const named = typeof migrate === 'string' ? variablesNamedIn(migrate) : [];
+    hash.update(JSON.stringify([name, text, migrate, named, variables, plan.reuse]));
     if (plan.reuse !== true) continue;
     if (remote !== undefined)
       throw new NotReusable(`a change to ${remote} would go unnoticed; download it first`);
@@ -78,9 +83,31 @@ export function reuseKey(all: readonly Keyed[], root: string): string {
     if (reader !== undefined && watch.length === 0)
       throw new NotReusable(`${reader} reads other files; name them in the option watch`);
     // Sqitch keeps the order of its scripts outside their folder.
-    addFiles([...watch, ...paths.map((path) => join(path, '../sqitch.plan'))]);
+    addFiles([...watch, ...paths.map((path) => join(path, '../sqitch.plan'))], (_, bytes) => {
+      if (migrate !== undefined && bytes.length <= MAX_SCRIPT_BYTES)
+        hash.update(JSON.stringify(variablesNamedIn(bytes.toString('latin1'))));
+    });
   }
   return hash.digest('hex');
+}
+
+/** A hash of these source files, and of the variables that they name. The files need not exist. */
+export function digestOf(paths: readonly string[]): string {
+  const hash = createHash('sha256');
+  forEachFile(paths, undefined, (path) => {
+    const text = readFileSync(path, 'latin1');
+    hash.update(JSON.stringify([path, text, variablesNamedIn(text)]));
+  });
+  return hash.digest('hex');
+}
+
+/** Any word counts, since code can read a variable in many ways. */
+function variablesNamedIn(text: string): [string, string | undefined][] {
+  return [...new Set(text.match(/\w+/g))]
+    .filter(
+      (word) => Object.hasOwn(process.env, word) && !VOLATILE.test(word) && !addressNames.has(word),
+    )
+    .map((name) => [name, process.env[name]]);
 }
 
 /** Options as JSON, the local files that they name, and the first one of another machine. */

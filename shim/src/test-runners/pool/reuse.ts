@@ -2,25 +2,30 @@
  * The option `reuse`. The servers that have it share one entry, because a server's `migrate` may write to the others.
  * An entry is one file, so that a run sees all of it or none.
  */
-import { utimesSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
+import { isForeign } from '../../common/package-name.ts';
 import { readCacheFile, writeCacheFile } from '../../nodejs/cache-files.ts';
 import { cacheDirectory } from '../../nodejs/home.ts';
 import type { Snapshot } from '../../server/index.ts';
 import { decodeSnapshot } from '../../server/snapshot-file.ts';
 import { snapshotOf } from '../../server/snapshot.ts';
 import { messageOf } from '../../thrown.ts';
+import type { Caller } from '../caller.ts';
 import type { ServerPlan } from '../configuration.ts';
+import { loadedModules } from '../loaded-modules.ts';
 import { privateDirectory } from '../protocol.ts';
 import { notify, recordWarnings } from './notices.ts';
-import { NotReusable, reuseKey, type Keyed } from './reuse-key.ts';
+import { digestOf, NotReusable, reuseKey, type Keyed } from './reuse-key.ts';
 import type { Template } from './template.ts';
 
 const CACHE = 'test-databases';
 
 interface Entry {
   readonly key: string;
+  /** The user's modules that have made the data. The key lacks them, because only a migration shows which they are. */
+  readonly modules: { readonly paths: readonly string[]; readonly digest: string };
   readonly madeAt: string;
   /** Those of the migrations, which a later run repeats. */
   readonly warnings: readonly string[];
@@ -35,26 +40,36 @@ export class Reuse {
   /** The migrated data of an earlier run, by the server's name. */
   readonly found = new Map<string, Snapshot>();
   readonly #all: readonly Keyed[];
-  readonly #root: string;
+  readonly #key: () => string;
+  readonly #openedAtMs = Date.now();
+  /** The files in which the processes of functions list their modules. */
+  readonly #moduleLists: string[] = [];
   /** Exists while data is being made that is to be kept. */
   #making: { readonly key: string; readonly endRecording: () => string[] } | undefined;
 
-  private constructor(all: readonly Keyed[], root: string) {
+  private constructor(all: readonly Keyed[], key: () => string) {
     this.#all = all;
-    this.#root = root;
+    this.#key = key;
   }
 
   /** Looks for an entry. {@link close} must follow. */
-  static async open(all: readonly Keyed[], root: string): Promise<Reuse> {
-    const reuse = new Reuse(all, root);
+  static async open(all: readonly Keyed[], root: string, caller?: Caller): Promise<Reuse> {
+    const reuse = new Reuse(all, () => reuseKey(all, root, caller));
     if (!all.some(({ plan }) => plan.reuse)) return reuse;
     try {
-      const key = reuseKey(all, root);
+      const key = reuse.#key();
       if (!(await reuse.#load(key))) reuse.#making = { key, endRecording: recordWarnings() };
     } catch (error) {
       reuse.#refuse(error);
     }
     return reuse;
+  }
+
+  /** Returns the file in which a server's function in `migrate` has to list its modules, if they matter. */
+  expectModules({ reuse, migrate }: ServerPlan, directory: string): string | undefined {
+    if (this.#making === undefined || !reuse || typeof migrate !== 'object') return undefined;
+    this.#moduleLists.push(join(directory, `modules-${crypto.randomUUID()}.json`));
+    return this.#moduleLists.at(-1);
   }
 
   /** Keeps the data that has just been migrated, unless it was found. */
@@ -67,11 +82,12 @@ export class Reuse {
       const snapshots: [string, Uint8Array][] = [];
       for (const { plan, source } of (await templates()).filter((each) => each.plan.reuse))
         snapshots.push([plan.name, await (await source.complete()).bytes()]);
-      if (reuseKey(this.#all, this.#root) !== key)
+      if (this.#key() !== key)
         throw new NotReusable(
           'files have changed during the migration; let watch name none that migrate writes',
         );
-      const entry: Entry = { key, madeAt: new Date().toISOString(), warnings, snapshots };
+      const [modules, madeAt] = [this.#modules(), new Date().toISOString()];
+      const entry: Entry = { key, modules, madeAt, warnings, snapshots };
       writeCacheFile(fileOf(key), () => serialize(entry));
     } catch (error) {
       this.#refuse(error);
@@ -83,7 +99,30 @@ export class Reuse {
     this.#making = undefined;
   }
 
-  /** Resolves to false if the entry is missing or damaged. */
+  /** @throws NotReusable */
+  #modules(): Entry['modules'] {
+    if (!this.#moduleLists.every((file) => existsSync(file)))
+      throw new NotReusable('the modules of the function migrate are not known; make it a command');
+    // cast: migrate-process.ts has written it.
+    const listed = this.#moduleLists.flatMap(
+      (file) => JSON.parse(readFileSync(file, 'utf8')) as string[],
+    );
+    const hasOwnServer = this.#all.some(({ plan }) => plan.reuse && isForeign(plan.name));
+    const imported = hasOwnServer ? loadedModules() : [];
+    const paths = [...new Set([...listed, ...imported])];
+    const digest = digestOf(paths);
+    const isNewer = (path: string, timeMs: number): boolean => statSync(path).ctimeMs > timeMs;
+    if (
+      listed.some((path) => isNewer(path, this.#openedAtMs)) ||
+      imported.some((path) => isNewer(path, performance.timeOrigin))
+    )
+      throw new NotReusable(
+        'a module has changed since it was loaded; let migrate write none that it imports',
+      );
+    return { paths, digest };
+  }
+
+  /** Resolves to false if the entry is missing, damaged or outdated. */
   async #load(key: string): Promise<boolean> {
     const file = fileOf(key);
     const bytes = readCacheFile(file);
@@ -92,7 +131,7 @@ export class Reuse {
     try {
       // cast: `save` has written it.
       entry = deserialize(bytes) as Entry;
-      if (entry.key !== key) return false;
+      if (entry.key !== key || digestOf(entry.modules.paths) !== entry.modules.digest) return false;
       for (const [name, each] of entry.snapshots)
         this.found.set(name, snapshotOf(await decodeSnapshot(each, file)));
     } catch {

@@ -30,7 +30,7 @@ export function readSettings(env: NodeJS.ProcessEnv, root: string, isThorough = 
   const files = [...filesIn(root, isThorough ? 2 : 0), ...filesIn(join(root, 'prisma'), 0)];
   for (const parent of parentsOf(root)) files.push(...filesIn(parent, 0));
   const all: Setting[] = [
-    ...Object.entries(env).map(([name, value = '']) => ({ name, value })),
+    ...settingsOf(env),
     ...[...new Set(files)]
       .filter((path) => isThorough || !/\b(prod(uction)?|staging)\b/.test(basename(path)))
       .flatMap((path) => settingsIn(path, relative(root, path))),
@@ -46,6 +46,10 @@ export function readSettings(env: NodeJS.ProcessEnv, root: string, isThorough = 
   };
   return all.map((each) => ({ ...each, value: expand(each) })).filter(({ value }) => value !== '');
 }
+
+/** Those of the environment alone. */
+export const settingsOf = (env: NodeJS.ProcessEnv): Setting[] =>
+  Object.entries(env).map(([name, value = '']) => ({ name, value }));
 
 /** The directories above a project, as far as its repository reaches. */
 export function parentsOf(root: string): string[] {

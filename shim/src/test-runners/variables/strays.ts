@@ -57,14 +57,8 @@ export function reportStrays(
     const strays = left.filter(({ name }) => !kept.includes(name) && !(name in family.variables));
     for (const each of left) reported.add(each);
     if (strays.length > 0) {
-      const templates = new Map(
-        strays.flatMap((each) => templatesFor(each, ours, family, settings)),
-      );
-      const fix = [...templates].filter(([name]) => !(name in variables || kept.includes(name)));
-      const keep = [...new Set(strays.map(({ name }) => name))].map(
-        (name) => [name, false] as const,
-      );
-      const message = `${target.name}: tests can reach another server through ${describeSettings(strays)}; replace that with ${spell(fix)}, or keep it with ${spell(keep)}`;
+      const settled = [...Object.keys(variables), ...kept];
+      const message = describeStrays(target, family, strays, settings, settled, spell);
       if (target.strict === true) throw new Error(message);
       warn(message);
     }
@@ -79,8 +73,24 @@ export function reportStrays(
   }
 }
 
-/** So it does with a fixed port in `publish`, or as a local host beside a port that is replaced. */
-function leadsTo(
+/** Names such variables and the fix. @param settled - The names that are replaced or kept already. */
+export function describeStrays(
+  target: Target,
+  family: Family,
+  strays: readonly Setting[],
+  settings: readonly Setting[],
+  settled: readonly string[],
+  spell: Spelling,
+): string {
+  const ours = partsOf(target.url);
+  const templates = new Map(strays.flatMap((each) => templatesFor(each, ours, family, settings)));
+  const fix = [...templates].filter(([name]) => !settled.includes(name));
+  const keep = [...new Set(strays.map(({ name }) => name))].map((name) => [name, false] as const);
+  return `${target.name}: tests can reach another server through ${describeSettings(strays)}; replace that with ${spell(fix)}, or keep it with ${spell(keep)}`;
+}
+
+/** Whether a setting leads to our server, as with a fixed port in `publish`, or a local host beside a replaced port. */
+export function leadsTo(
   ours: Parts,
   { name, value }: Setting,
   settings: readonly Setting[],

@@ -1,0 +1,57 @@
+/** The second check of the option `strict`. Set-up files run after the lease, so nothing replaces what they load. */
+import { replacedIn } from '../guard/guard.ts';
+import type { Lease } from '../protocol.ts';
+import { familyOf, partsOf } from './families.ts';
+import { portIn, rivalsOf } from './rivals.ts';
+import { describeSettings, settingsOf, type Setting } from './settings.ts';
+import { asObject, describeStrays, leadsTo } from './strays.ts';
+import { keptBy } from './variables.ts';
+
+/** @throws Error if a variable in `env` points at another server of a strict server's kind */
+export function refuseLateStrays(
+  { targets, env: leased }: Pick<Lease, 'targets' | 'env'>,
+  env: NodeJS.ProcessEnv,
+): void {
+  const intact = Object.fromEntries(
+    Object.entries(leased).filter(([name, value]) => env[name] === value),
+  );
+  // The guard's other variables lead to its dead end.
+  const guarded = replacedIn(env);
+  const settings = settingsOf(env).filter(
+    ({ name, value }) => value !== '' && (name in leased ? !(name in intact) : !(name in guarded)),
+  );
+  const kept = keptBy(targets);
+  // A set-up file may derive an address of any form from ours.
+  const isOurs = (setting: Setting): boolean =>
+    targets
+      .map(({ url }) => partsOf(url))
+      .some(
+        (ours) =>
+          (ours.port !== '' && portIn(setting.value) === ours.port) ||
+          leadsTo(ours, setting, settings, intact),
+      );
+  for (const target of targets) {
+    const family = familyOf(target.env);
+    if (target.strict !== true || family === undefined) continue;
+    const strays = rivalsOf(target, settings).filter(
+      (each) => !kept.includes(each.name) && !isOurs(each),
+    );
+    const overwritten = strays.filter(({ name }) => name in leased);
+    if (overwritten.length > 0)
+      throw new Error(
+        `${target.name}: a set-up file has pointed ${describeSettings(overwritten)} at another server; leave that as backtab has set it, ` +
+          `without a loader's override, or keep it with ${asObject(overwritten.map(({ name }) => [name, false]))}`,
+      );
+    if (strays.length > 0)
+      throw new Error(
+        describeStrays(
+          target,
+          family,
+          strays,
+          settings,
+          [...Object.keys(intact), ...kept],
+          asObject,
+        ),
+      );
+  }
+}
