@@ -97,7 +97,7 @@ const nodeRuntime = await Promise.all([
   bundle({
     ...forRunners,
     ...nodeModule,
-    entryPoints: runnerFiles('vitest-setup'),
+    entryPoints: runnerFiles('vitest-setup', 'strict-setup'),
     // Vitest leaves a package's JavaScript to Node.js, which would run it only once with `isolate: false`.
     outExtension: { '.js': '.mts' },
     external: ['node:*', 'vitest'],
@@ -105,7 +105,7 @@ const nodeRuntime = await Promise.all([
   bundle({
     ...forRunners,
     ...nodeScript,
-    entryPoints: runnerFiles('jest-setup', 'jest-hooks', 'lease-thread'),
+    entryPoints: runnerFiles('jest-setup', 'jest-hooks', 'strict-setup', 'lease-thread'),
     external: ['node:*', '@jest/globals'],
     // Jest calls a set-up file's function only if that is the whole of its exports.
     footer: { js: 'module.exports = module.exports.default ?? module.exports;' },
