@@ -42,6 +42,12 @@ const TEMPORARY_FILES = {
   log_tc: '/tmp/tc.log',
 };
 
+/** Aria, MyISAM and the binary log repeat a write for ever, and keep their locks meanwhile. */
+const WAITS_FOR_SPACE = /^[\d :-]+\[\w+\] \S+ Disk is full writing .* Waiting for someone to free/;
+
+/** InnoDB repeats the write of a page for ever too. The numbers are ENOSPC and EDQUOT. */
+const PAGE_NOT_WRITTEN = /^[\d :-]+\[Note\] InnoDB: IO Error: (28|122) during write/;
+
 /** The server keeps names in a character set without emoji, and drops or refuses a final space. */
 const name = (longest: number): Reader<string> =>
   read.stringOf(
@@ -125,6 +131,10 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
       }),
       mayMisbind,
       readyOutput: mayMisbind || sets('log_error') ? undefined : 'ready for connections',
+      fullDisk: {
+        output: PAGE_NOT_WRITTEN,
+        hangs: (line) => WAITS_FOR_SPACE.test(line) || PAGE_NOT_WRITTEN.test(line),
+      },
       // It listens early, and greets when it is ready. A refusal shows that too.
       probe: (connection) =>
         inSession(connection, login, () => Promise.resolve(true)).catch((error: unknown) => {

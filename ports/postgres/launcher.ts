@@ -21,6 +21,7 @@ import { CLOCK } from './clock.ts';
 import { cronClock, cronSettings, preloadedBy } from './cron.ts';
 import { FORMATS, timeZoneOf } from './defaults.ts';
 import { DATA, dataDirectoryOf, directoryIn, USUAL_DIRECTORY } from './directories.ts';
+import { fullDiskRules } from './full-disk.ts';
 import { load } from './init.ts';
 import { inSession, inUserSession, type Login } from './protocol.ts';
 import type { PostgresOptions } from './server.ts';
@@ -130,6 +131,7 @@ export const postgres: Launcher<PostgresOptions> = defineServer<PostgresOptions>
       readyOutput: sets(/^(-c|--)?(logging.collector|log.destination|log.min.messages)/i)
         ? undefined
         : 'database system is ready to accept connections',
+      fullDisk: fullDiskRules(),
       // The user's own pg_hba.conf may keep this client out of a server that is ready.
       probe: async (connection) =>
         (await inSession(connection, ADMIN))?.sqlState !== CANNOT_CONNECT_NOW,

@@ -100,6 +100,11 @@ async function recipeOf(
     url: (authority) => `redis://${secret && `:${encodeURIComponent(secret)}@`}${authority}`,
     clientEnv: ({ url }) => ({ REDIS_URL: url }),
     probe: mayHaveData || password ? (connection) => converse(connection, probe) : undefined,
+    fullDisk: {
+      output: /Short write while writing to the AOF/,
+      // A server that cannot save its data ignores the signal.
+      hangs: (line, isShuttingDown) => isShuttingDown && /errors trying to shut down/i.test(line),
+    },
     isPassive: true,
     changes: { count: async ({ connect }) => await converse(await connect(), countWrites) },
     async save({ connect }) {

@@ -8,6 +8,7 @@ import { platform } from './platform.ts';
 import { pageUrl, parseUrl } from '../urls.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
 import { crashOf, startFailureOf, startWorker, workerScript } from './web-worker.ts';
+import type { WorkerCopy } from './worker-copy.ts';
 
 declare const WorkerGlobalScope: unknown;
 
@@ -75,7 +76,7 @@ export let launcher: Launcher = {
     // A worker can spawn nodes, too, and has no document.
     return parseUrl(url, typeof document === 'undefined' ? location.href : document.baseURI);
   },
-  launch: launchWebWorker,
+  launch: (node, script, events) => launchWebWorker(node, script, events),
   // The meaning of a relative URL changes with the page's address.
   keyOf: (script) => script && [String(script), URL.canParse(script) ? '' : pageUrl()],
   idleWorkers: [4, 10_000],
@@ -86,14 +87,17 @@ export function useLauncher(replacement: Launcher): void {
   launcher = replacement;
 }
 
-function launchWebWorker(
+/** As {@link Launcher.launch} in a browser. With `copy`, the worker does not need the web host. */
+export function launchWebWorker(
   node: NodeDescription,
   script: URL | string | undefined,
   events: WorkerEvents,
+  copy?: WorkerCopy,
 ): NodeWorker {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
-  const worker = startWorker(script, node.name ?? 'backtab node');
+  const worker = startWorker(script, node.name ?? 'backtab node', copy?.script);
+  if (copy) worker.postMessage(copy.files);
   const url = workerScript(script);
   let hasPosted = false;
   let isTerminated = false;

@@ -18,6 +18,7 @@ import { importFailure } from '../hosting.ts';
 import { natsModule } from './nats-module.ts';
 import { openSite, type SiteOptions } from './site.ts';
 import { joiningSockets, type JoiningSockets } from './sockets.ts';
+import { OR_RELOAD } from './reload-hint.ts';
 
 /** What JavaScript chooses in a network as a node does. */
 type NodeLikeOptions = Pick<NodeDescription, 'name' | 'carrier' | 'domain' | 'policy'>;
@@ -144,7 +145,7 @@ export function network(name = DEFAULT_NETWORK, options: NetworkOptions = {}): N
       const { createFetch } = await import('../net/http/fetch.ts').catch(async (cause: unknown) => {
         throw await importFailure(
           'the HTTP client',
-          "serve the package's fetch.js next to its index.js",
+          `serve the package's fetch.js next to its index.js, ${OR_RELOAD}`,
           cause,
         );
       });

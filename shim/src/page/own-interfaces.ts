@@ -10,6 +10,7 @@ import type { Calls } from '../interfaces/index.ts';
 import { messageOf } from '../thrown.ts';
 import { platform } from './platform.ts';
 import { ComponentError } from './remote.ts';
+import { OR_RELOAD } from './reload-hint.ts';
 
 /** The imports and exports of one node. */
 export class OwnInterfaces {
@@ -32,7 +33,7 @@ export class OwnInterfaces {
   async link(description: InterfacesDescription): Promise<void> {
     try {
       const { Calls } = await import('../interfaces/index.ts').catch(async (cause: unknown) => {
-        const remedy = "serve the package's interfaces.js next to its index.js";
+        const remedy = `serve the package's interfaces.js next to its index.js, ${OR_RELOAD}`;
         throw await importFailure("the code for a component's own interfaces", remedy, cause);
       });
       const runtime = { post: this.#post, clock: platform.host, ComponentError };

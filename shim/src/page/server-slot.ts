@@ -6,14 +6,17 @@ import type { FrozenDisk } from '../disk/frozen/format.ts';
 import type { Cancel } from '../host/clock.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { isAddressLock } from '../net/directory/directory.ts';
+import type { StandBy } from '../sharing/service.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
-import { launcher, type NodeWorker, type WorkerEvents } from './launcher.ts';
+import { launcher, type Launcher, type NodeWorker, type WorkerEvents } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { describeNode, type SpawnOptions } from './options.ts';
 import { platform, type DirectoryLock } from './platform.ts';
 import { loadSharing } from './sharing.ts';
 import { spawnOn, type Node } from './spawn.ts';
+import { workerScript } from './web-worker.ts';
+import { CopiedFiles } from './worker-copy.ts';
 import { WorkerPool, type PooledWorker } from './worker-pool.ts';
 
 /** Tests start the next server within moments, and an idle worker holds tens of MiB. */
@@ -100,37 +103,23 @@ export class ServerSlot {
     if (program && !pool.isFull) prepareWorker(program, () => node, undefined, EXPECTED_MS);
   }
 
-  /**
-   * Keeps a worker with a package's program, for a server that another tab runs.
-   *
-   * @returns a function that ends the worker, or leaves it to the start that follows
-   */
-  static standBy(specifier: string, options: object): (isNeeded: boolean) => void {
+  /** Returns what prepares this tab for a later start of a package's shared server. */
+  static standBy(specifier: string, options: object): StandBy {
     const { programOf, preload, images = [] } = packages.get(specifier) ?? {};
     const program = programOf?.(options);
-    let pooled: PooledWorker | undefined;
-    const end = (isNeeded: boolean): void => {
-      if (pooled && isNeeded) pool.give(pooled, EXPECTED_MS);
-      else void pooled?.worker.terminate();
-      pooled = undefined;
+    if (program === undefined)
+      return { copyFiles: () => undefined, keepWorker: () => () => undefined };
+    const given: SpawnOptions = { ...options, program };
+    const urls = images.map((url) => launcher.resolveUrl(url).href);
+    const files = (): CopiedFiles =>
+      CopiedFiles.of(workerScript(given.workerUrl), launcher.resolveUrl(program).href, urls);
+    return {
+      copyFiles: () => files().download(),
+      keepWorker(usesCopy) {
+        preload?.();
+        return keepWorker(given, program, urls, usesCopy ? files() : undefined);
+      },
     };
-    if (program === undefined) return end;
-    preload?.();
-    try {
-      const given: SpawnOptions = { ...options, program };
-      pooled = pool.take(launcher, describeNode(given), given.workerUrl, program.href);
-      pooled.events = {
-        message: () => undefined,
-        failed: () => end(false),
-        pagehide: () => end(false),
-      };
-      sendProgram(pooled.worker, program, {
-        images: images.map((url) => launcher.resolveUrl(url).href),
-      });
-    } catch {
-      // The start repeats the failure, and reports it.
-    }
-    return end;
   }
 
   /**
@@ -308,13 +297,50 @@ function prepareWorker(
   }
 }
 
-function sendProgram(worker: NodeWorker, program: URL, standBy?: PrepareMessage['standBy']): void {
+/** See {@link StandBy.keepWorker}. */
+function keepWorker(
+  options: SpawnOptions,
+  program: URL,
+  images: readonly string[],
+  files?: CopiedFiles,
+): (isNeeded: boolean) => void {
+  let pooled: PooledWorker | undefined;
+  const end = (isNeeded: boolean): void => {
+    if (pooled && isNeeded) pool.give(pooled, EXPECTED_MS);
+    else void pooled?.worker.terminate();
+    pooled = undefined;
+  };
+  const begin = (copy?: Launcher): void => {
+    const failed = (): void => {
+      end(false);
+      if (copy) begin();
+    };
+    try {
+      pooled = pool.take(copy ?? launcher, describeNode(options), options.workerUrl, program.href);
+      pooled.events = { message: () => undefined, failed, pagehide: () => end(false) };
+      // A copy's code has the URLs of its own layers.
+      sendProgram(pooled.worker, program, { images }, copy && {});
+    } catch {
+      // The start repeats the failure, and reports it.
+      failed();
+    }
+  };
+  begin(files?.launcher);
+  return end;
+}
+
+function sendProgram(
+  worker: NodeWorker,
+  program: URL,
+  standBy?: PrepareMessage['standBy'],
+  layers = layerUrls(),
+): void {
   const compiling = precompile?.(program);
   const channel = compiling && new MessageChannel();
   void compiling?.then((result) => channel?.port1.postMessage(result));
   const [url, precompiled] = [launcher.resolveUrl(program).href, channel?.port2];
   const transfer = precompiled ? [precompiled] : [];
-  worker.post({ type: 'prepare', url, layerUrls: layerUrls(), precompiled, standBy }, transfer);
+  worker.post({ type: 'prepare', url, layerUrls: layers, precompiled, standBy }, transfer);
 }
 
 const WORKER_ENDED = "the server's worker has ended";

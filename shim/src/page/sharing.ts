@@ -14,6 +14,7 @@ import { launcher } from './launcher.ts';
 import { readWindowSize, type SpawnOptions } from './options.ts';
 import { platform } from './platform.ts';
 import type { ExitStatus, Node } from './spawn.ts';
+import { OR_RELOAD } from './reload-hint.ts';
 
 /** Resolves to the module, and to the first argument of its functions. */
 export async function loadSharing(
@@ -23,7 +24,7 @@ export async function loadSharing(
   const problem = platform.hasTabs ? browserProblem() : undefined;
   if (problem !== undefined) throw new Error(problem);
   const loading = import('../sharing/index.ts').catch(async (cause: unknown) => {
-    const remedy = "serve the package's sharing.js next to its index.js";
+    const remedy = `serve the package's sharing.js next to its index.js, ${OR_RELOAD}`;
     throw await importFailure('the code of the option shared', remedy, cause);
   });
   return { ...(await abortable(loading, signal)), runtime: { platform, deleteDisk } };

@@ -7,6 +7,7 @@ import { isFirefox } from '../disk/store/firefox.ts';
 import type { LockHolder } from '../host/locks.ts';
 import { messageOf } from '../thrown.ts';
 import { platform } from './platform.ts';
+import { withReloadHint } from './reload-hint.ts';
 import { launcher, type Launcher, type NodeWorker } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { natsModule } from './nats-module.ts';
@@ -198,9 +199,11 @@ class PageNode implements Node {
   #held: ToWorker[] | undefined;
   #lastErrors: Uint8Array = new Uint8Array();
   #ended = false;
+  readonly #isServer: boolean;
 
   constructor(options: SpawnOptions, node: NodeDescription, placement: Placement | undefined) {
     this.#locks = placement?.locks ?? platform.host.locks();
+    this.#isServer = placement !== undefined;
     // In Firefox, a round trip through a port takes longer.
     this.#hasPagePorts =
       placement !== undefined &&
@@ -501,8 +504,13 @@ class PageNode implements Node {
    *
    * @param report - what others have to be told before its name is free
    */
-  #end(status: ExitStatus, report?: () => Promise<void>): void {
+  #end(given: ExitStatus, report?: () => Promise<void>): void {
     if (this.#ended) return;
+    const { reason, message = '' } = given;
+    const mayBeStale = reason === 'error' && platform.hasTabs === true;
+    const status = mayBeStale
+      ? { ...given, message: withReloadHint(message, this.#isServer) }
+      : given;
     this.#ended = true;
     this.#watchdog.stop();
     const terminated = this.#worker?.terminate();

@@ -21,14 +21,17 @@ export function workerScript(given?: URL | string): string {
   return parseUrl(String(given ?? new URL('./worker.js', import.meta.url)), pageUrl()).href;
 }
 
-/** @throws Error with the cause and the remedy. */
-export function startWorker(given: URL | string | undefined, name: string): Worker {
+/**
+ * @param copy - The `blob:` URL of a copy of the script.
+ * @throws Error with the cause and the remedy.
+ */
+export function startWorker(given: URL | string | undefined, name: string, copy?: string): Worker {
   // Electron lets such a page start a worker from a file.
   const isOpaque = ['null', 'file://'].includes(origin);
   try {
     const script = workerScript(given);
     const entry = isOpaque || foreignOriginOf(script) === undefined ? script : loaderOf(script);
-    return new Worker(scriptUrl(entry, given), { type: 'module', name });
+    return new Worker(scriptUrl(copy ?? entry, given), { type: 'module', name });
   } catch (cause) {
     const usual = /Trusted/.test(messageOf(cause)) ? TRUSTED_REMEDY : REMEDY;
     const remedy = isOpaque

@@ -1,5 +1,6 @@
 /** Part of each server package's `index.js`, for pages whose import map names only `backtab`. */
 import { fetchFile, importFailure } from '../hosting.ts';
+import { OR_RELOAD } from '../page/reload-hint.ts';
 
 function mapped(specifier: string): string | undefined {
   try {
@@ -13,7 +14,7 @@ async function load(url: string): Promise<unknown> {
   try {
     return await import(url);
   } catch (cause) {
-    const remedy = "serve it next to the runtime's index.js, or name it in the import map";
+    const remedy = `serve it next to the runtime's index.js, or name it in the import map, ${OR_RELOAD}`;
     throw await importFailure('server.js, the module backtab/server', remedy, cause, url);
   }
 }

@@ -144,7 +144,8 @@ function faultsOf(instance: AnyInstance, inTurn: InTurn): ServerFaults {
       inTurn(async () => {
         await request({ type: 'latency', ms: 0 });
         const { isEnding } = await request({ type: 'fill-disk', isFull: false });
-        if (isEnding === true && supervisor.isDiskFull) await instance.crash();
+        const isDown = isEnding === true || supervisor.isHung;
+        if (isDown && supervisor.isDiskFull) await instance.crash();
         supervisor.isDiskFull = false;
       }),
   };

@@ -16,9 +16,9 @@ export class Output {
   }
 
   /** Adds the output of the server's next node. Resolves when all of it has been read. */
-  follow(node: Node): Promise<unknown> {
+  follow(node: Node, online: (line: string) => void): Promise<unknown> {
     this.#latest = 0;
-    return Promise.allSettled([this.#read(node.stdout), this.#read(node.stderr)]);
+    return Promise.allSettled([this.#read(node.stdout, online), this.#read(node.stderr, online)]);
   }
 
   /** Resolves when the latest node has printed a text. It stays pending if the node ends without that. */
@@ -50,11 +50,16 @@ export class Output {
     return this.#text.slice(-KEPT);
   }
 
-  async #read(stream: ReadableStream<Uint8Array>): Promise<void> {
+  async #read(stream: ReadableStream<Uint8Array>, online: (line: string) => void): Promise<void> {
     const decoder = new TextDecoder();
     const reader = stream.getReader();
+    let unfinished = '';
     for (let read = await reader.read(); !read.done; read = await reader.read()) {
-      this.add(decoder.decode(read.value, { stream: true }));
+      const text = decoder.decode(read.value, { stream: true });
+      this.add(text);
+      const lines = (unfinished + text).split('\n');
+      unfinished = lines.pop()?.slice(0, KEPT) ?? '';
+      for (const line of lines) online(line);
     }
   }
 }

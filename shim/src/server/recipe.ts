@@ -96,6 +96,14 @@ export interface ChangeRules {
   readonly subscription?: RegExp;
 }
 
+/** How a server's output shows the effects of a full disk. */
+export interface FullDiskRules {
+  /** Finds a line that reports a full disk in other words than "no space left" or "quota exceeded". */
+  readonly output?: RegExp;
+  /** Gets each line, and returns whether it shows that the server hangs. That counts only after a report of a full disk. */
+  hangs(line: string, isShuttingDown: boolean): boolean;
+}
+
 /** How to run one server, beyond what its {@link Assets} say. */
 export interface Recipe {
   /** The server's name in messages. */
@@ -140,6 +148,8 @@ export interface Recipe {
   readonly probe?: ((connection: TCPSocketOpenInfo) => Promise<boolean>) | undefined;
   /** Output that shows that the server is ready, which saves probing one for which connections are costly. */
   readonly readyOutput?: string | undefined;
+  /** With these, a server that a full disk keeps from answering is ended, and its errors name the cause. */
+  readonly fullDisk?: FullDiskRules;
   /** Runs when the server is ready, before its port is published. */
   readonly setUp?: ((running: Running) => Promise<void>) | undefined;
   /** Whether its worker is kept for the next start, as that of every copy is, and its copies get spares. */

@@ -4,6 +4,8 @@ import { viewOf } from '../bytes.ts';
 import type { FrozenDisk } from '../disk/frozen/format.ts';
 import { JsonValue } from '../json.ts';
 import { specifierOf } from '../common/package-name.ts';
+import { OR_RELOAD } from '../page/reload-hint.ts';
+import { hasFileSystem } from '../stack/sources.ts';
 import type { Assets } from './assets.ts';
 import { isUrl, locate, nameOf, readWhole, versionOf, writeWhole } from './locations.ts';
 import type { Snapshot } from './server.ts';
@@ -102,7 +104,8 @@ export function packagedDisk(url: URL): Promise<FrozenDisk> {
 
 /** Reads a file of the package. */
 export function readAsset(url: URL): Promise<Uint8Array> {
-  return readWhole(locate(url), 'serve all files of the package');
+  const remedy = 'serve all files of the package';
+  return readWhole(locate(url), hasFileSystem() ? remedy : `${remedy}, ${OR_RELOAD}`);
 }
 
 /** Makes a value once, unless that fails. It becomes the map's last entry. */

@@ -5,8 +5,9 @@ import { DEFAULT_NETWORK, network, ServerSlot } from '../index.ts';
 import { JsonValue } from '../json.ts';
 import { locate } from '../stack/sources.ts';
 import { resourcesOf, Succession } from '../stack/succession.ts';
-import { guardClients } from './client-guards.ts';
-import { rethrowWithCode } from './errors.ts';
+import { guardClients, refuseClients } from './client-guards.ts';
+import { rethrowWithCode, withCode } from './errors.ts';
+import { isOutOfSpace } from './full-disk.ts';
 import { launch } from './launch.ts';
 import { Loading } from './loading.ts';
 import type { ServerOptions } from './options.ts';
@@ -74,7 +75,13 @@ function completed(
   options: ServerOptions,
   { ready, ...remote }: RemoteServer,
 ): Server {
-  void remote.exited.then(guardClients(remote.node, ready));
+  const endGuard = guardClients(remote.node, ready);
+  void remote.exited.then((exit) => {
+    endGuard();
+    if (!isOutOfSpace(exit)) return;
+    const error = new Error(`the server has ended: ${exit.message}`);
+    refuseClients(remote.node, withCode('ERR_SERVER_ENDED', error));
+  });
   // cast: Safari has no symbol `asyncDispose`.
   return {
     ...remote,

@@ -22,6 +22,7 @@ import { Lifecycle, type Release } from '../stack/lifecycle.ts';
 import { refuseClients } from './client-guards.ts';
 import { withDownloads } from './downloads.ts';
 import { withCode, type ServerErrorCode } from './errors.ts';
+import { FullDiskWatch } from './full-disk.ts';
 import { DEFAULT_TIMEOUT_MS, type Files, type ServerOptions } from './options.ts';
 import { Output } from './output.ts';
 import { knock, untilReady } from './readiness.ts';
@@ -37,6 +38,9 @@ interface Run {
   readonly node: Node;
   readonly recipe: Recipe;
   readonly ended: AbortSignal;
+  /** Aborted, with the error for later calls, if it has ended with its page or for lack of space. */
+  readonly refused: AbortSignal;
+  readonly fullDisk: FullDiskWatch;
   /** Resolves after all its output has been read. */
   readonly exited: Promise<ExitStatus>;
 }
@@ -63,8 +67,6 @@ export class Supervisor {
   #running: Running | undefined;
   /** The connections that the current run has had while it started, unless it was touched since. */
   #ownContacts: number | undefined;
-  /** The error for later calls, if the server has ended with its page. */
-  #leftError: Error | undefined;
   #endFullDisk: Release | undefined;
 
   /** @param release - Frees what else the server holds, once no run can write any more. */
@@ -104,6 +106,11 @@ export class Supervisor {
     const release = this.#endFullDisk;
     this.#endFullDisk = isFull ? this.#hold() : undefined;
     release?.();
+  }
+
+  /** Whether a full disk has made the current run hang, so that it is being killed or has ended. */
+  get isHung(): boolean {
+    return this.#run?.fullDisk.isHung === true;
   }
 
   /** The current run, once it has joined its network. */
@@ -148,7 +155,7 @@ export class Supervisor {
             : `was not ready on port ${recipe.port} within ${this.#timeoutMs} ms; check the options port and timeoutMs`;
         throw this.#failure(run, what, 'ETIMEDOUT');
       }
-      if (status.reason === 'killed') throw this.#leftError ?? error;
+      if (status.reason === 'killed') throw run.refused.reason ?? error;
       throw this.#failure(
         run,
         `could not start: ${describe(status)}`,
@@ -199,6 +206,7 @@ export class Supervisor {
     // A disk that cannot be read must not keep the server running.
     const before = savedFile && (await storage.versionOf(savedFile).catch(() => undefined));
     const endShutdown = this.#lifecycle.deadline(run.node, this.#timeoutMs);
+    run.fullDisk.isShuttingDown = true;
     run.node.kill(shutdown);
     const status = await run.exited;
     if (!endShutdown()) {
@@ -238,8 +246,8 @@ export class Supervisor {
 
   /** Ends the server, cleanly if it may have something to save. */
   async stop(): Promise<void> {
-    const saves =
-      !this.isOver && !this.#run?.ended.aborted && new Storage(this.#options).hasStoredFiles;
+    const isUp = !this.isOver && !this.isHung && !this.#run?.ended.aborted;
+    const saves = isUp && new Storage(this.#options).hasStoredFiles;
     this.#lifecycle.close();
     try {
       await (saves ? this.shutDown() : this.discard(STOP_PATIENCE_MS));
@@ -306,29 +314,41 @@ export class Supervisor {
 
   /** @throws Error with the code `ERR_SERVER_ENDED`. */
   refuseIfOver({ title }: Recipe): void {
-    if (this.isOver)
-      throw this.#leftError ?? withCode('ERR_SERVER_ENDED', new Error(`${title} has ended`));
+    if (!this.isOver) return;
+    this.#run?.refused.throwIfAborted();
+    throw withCode('ERR_SERVER_ENDED', new Error(`${title} has ended`));
   }
 
   #follow(node: Node, recipe: Recipe): Run {
-    const ended = new AbortController();
-    const complete = this.output.follow(node);
+    const [ended, refused] = [new AbortController(), new AbortController()];
+    const fullDisk = new FullDiskWatch(recipe, this.output, () => {
+      // After the fault, the next run needs the disks in the worker's memory.
+      if (this.isDiskFull) void this.crash();
+      else node.kill();
+    });
+    const complete = this.output.follow(node, (line) => fullDisk.read(line));
+    const refuse = (cause: string): void => {
+      const message = `${recipe.title} has ended, because ${cause}`;
+      const error = withCode('ERR_SERVER_ENDED', new Error(message));
+      refused.abort(error);
+      if (this.#running) refuseClients(this.#running.node, error);
+    };
     node.stdin.close().catch(() => undefined);
     const exited = node.exited.then(async (status) => {
-      if (status.code === PAGE_LEFT) {
-        const message = `${recipe.title} has ended, because ${status.message}; start it again, or use the option shared`;
-        this.#leftError = withCode('ERR_SERVER_ENDED', new Error(message));
-        if (this.#running) refuseClients(this.#running.node, this.#leftError);
-      }
+      if (status.code === PAGE_LEFT)
+        refuse(`${status.message}; start it again, or use the option shared`);
       ended.abort();
       this.#lifecycle.exited();
       await complete;
-      return status;
+      const explained = fullDisk.explain(status);
+      if (explained) refuse(describe(explained));
+      return explained ?? status;
     });
-    return (this.#run = { node, recipe, ended: ended.signal, exited });
+    const signals = { ended: ended.signal, refused: refused.signal };
+    return (this.#run = { node, recipe, ...signals, fullDisk, exited });
   }
 
-  async #prepare({ node, recipe, ended }: Run): Promise<void> {
+  async #prepare({ node, recipe, ended, refused }: Run): Promise<void> {
     const { name, ip } = await node.started;
     const { network: networkName = DEFAULT_NETWORK, faults } = this.#options;
     const { port = 0 } = recipe;
@@ -343,7 +363,7 @@ export class Supervisor {
           );
         // Another node may have its address by now, and nothing would leave the network again.
         this.refuseIfOver(recipe);
-        const connection = await open(this.#sockets, ip, port);
+        const connection = await open(this.#sockets, ip, port, refused);
         contacts++;
         return connection;
       },
@@ -388,11 +408,24 @@ export class Supervisor {
   }
 }
 
-function open(sockets: Network, ip: string, port: number): Promise<TCPSocketOpenInfo> {
+/** @param refused - Ends the wait, which lasts as long as the server keeps its address. */
+async function open(
+  sockets: Network,
+  ip: string,
+  port: number,
+  refused: AbortSignal,
+): Promise<TCPSocketOpenInfo> {
+  refused.throwIfAborted();
   const socket = new sockets.TCPSocket(ip, port);
   // The streams report the same failure.
   socket.closed.catch(() => undefined);
-  return socket.opened;
+  try {
+    return await abortable(socket.opened, refused);
+  } catch (error) {
+    // The next run may still accept it.
+    socket.opened.then(() => socket.close()).catch(() => undefined);
+    throw error;
+  }
 }
 
 function describe({ status, message }: ExitStatus): string {

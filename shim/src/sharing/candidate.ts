@@ -38,6 +38,8 @@ export class Candidate<View> {
   #endStandBy: ((isNeeded: boolean) => void) | undefined;
   #attemptsLeft = 1;
   #hasBeenReady = false;
+  /** Whether the page was frozen or left since then, so that its web host may be gone. */
+  #hasResumed = false;
 
   /** @param predecessor - Resolves when this tab's last member of the service has left. */
   constructor(runtime: Runtime, member: Campaigner<View>, predecessor: Promise<void>) {
@@ -48,6 +50,7 @@ export class Candidate<View> {
 
   /** Queues for the turn, again after each term, until the signal is aborted. That kills a running service. */
   enter(awake: AbortSignal): void {
+    this.#hasResumed = this.#hasBeenReady;
     this.#campaign = this.#campaign.catch(() => undefined).then(() => this.#compete(awake));
   }
 
@@ -61,13 +64,18 @@ export class Candidate<View> {
   onReady(): void {
     this.#attemptsLeft = ATTEMPTS;
     this.#hasBeenReady = true;
-    if (!this.leader && !this.outage) this.#endStandBy ??= this.#member.service.standBy?.();
+    if (this.#runtime.platform.hasTabs) this.#member.service.standBy?.().copyFiles();
+    if (!this.leader && !this.outage) this.#keepWorker();
   }
 
   /** Ends the preparation of a takeover. */
   standDown(isNeeded: boolean): void {
     this.#endStandBy?.(isNeeded);
     this.#endStandBy = undefined;
+  }
+
+  #keepWorker(): void {
+    this.#endStandBy ??= this.#member.service.standBy?.().keepWorker(this.#hasResumed);
   }
 
   async #compete(awake: AbortSignal): Promise<void> {
@@ -126,6 +134,7 @@ export class Candidate<View> {
     const { host } = this.#runtime.platform;
     const member = this.#member;
     member.onTermBegin();
+    if (this.#hasResumed) this.#keepWorker();
     this.standDown(true);
     const { service, life } = member;
     const leader = new Leader(this.#runtime, service, life, (message) => member.send(message));

@@ -16,7 +16,7 @@ import {
 } from './identity.ts';
 import { coded } from './messages.ts';
 import { HostedServer, remoteServer, type ServerView } from './remote-server.ts';
-import type { Runtime, Service } from './service.ts';
+import type { Runtime, Service, StandBy } from './service.ts';
 
 /** What `backtab/server` supplies. */
 export interface ServerSource {
@@ -26,7 +26,7 @@ export interface ServerSource {
   readonly command: readonly unknown[];
   readonly sockets: Network;
   start(options: ServerOptions, isTakeover: boolean): Promise<Server>;
-  standBy(options: ServerOptions): (isNeeded: boolean) => void;
+  standBy(options: ServerOptions): StandBy;
 }
 
 /** Resolves when this tab or another has the server ready. */

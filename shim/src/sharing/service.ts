@@ -34,8 +34,20 @@ export interface Service<View> {
   addresses(view: View | undefined): readonly Address[];
   /** Starts it in this tab, and resolves when it is ready. After a failure, nothing is left running. */
   run(context: RunContext<View>): Promise<Run<View>>;
-  /** Prepares a takeover. The function that it returns ends that, and is told whether the takeover begins. */
-  standBy?(): (isNeeded: boolean) => void;
+  standBy?(): StandBy;
+}
+
+/** Prepares a tab for running a service without the web host. */
+export interface StandBy {
+  /** Keeps the service's files in the page, where they survive a freeze. */
+  copyFiles(): void;
+  /**
+   * Keeps a worker that has loaded the program.
+   *
+   * @param usesCopy - Whether it loads the files of {@link copyFiles}, if the page has them.
+   * @returns a function that ends the worker, or leaves it to the start that follows
+   */
+  keepWorker(usesCopy: boolean): (isNeeded: boolean) => void;
 }
 
 /** What a run gets. */

@@ -20,7 +20,7 @@ import {
 } from './identity.ts';
 import { coded } from './messages.ts';
 import { HostedServer, type ServerView } from './remote-server.ts';
-import type { Methods, Run, RunContext, Service } from './service.ts';
+import type { Methods, Run, RunContext, Service, StandBy } from './service.ts';
 import { stackLock } from './turn.ts';
 
 /** What all tabs know of a node. */
@@ -37,7 +37,7 @@ export type StackView = ReadonlyMap<string, NodeView>;
 export interface StackRunner {
   /** Resolves when the stack is ready. */
   start(plan: Plan, options: RunOptions): Promise<Stack>;
-  standBy(node: NodePlan): (isNeeded: boolean) => void;
+  standBy(node: NodePlan): StandBy;
 }
 
 /** Describes a stack for its handle. */
@@ -70,10 +70,16 @@ export function stackService(plan: Plan, runner: StackRunner): Service<StackView
       ),
     run: (context) => run({ ...plan, nodes: placed(context.temporaryDisk) }, runner, context),
     standBy() {
-      const ends = placed(String).flatMap((node) =>
+      const all = placed(String).flatMap((node) =>
         node.restart === 'no' ? [] : runner.standBy(node),
       );
-      return (isNeeded) => ends.forEach((end) => end(isNeeded));
+      return {
+        copyFiles: () => all.forEach((each) => each.copyFiles()),
+        keepWorker(usesCopy) {
+          const ends = all.map((each) => each.keepWorker(usesCopy));
+          return (isNeeded) => ends.forEach((end) => end(isNeeded));
+        },
+      };
     },
   };
 }

@@ -1,10 +1,12 @@
 /** A shared database outlives its web host and its quota. BACKTAB_SERVER names its package. */
 import assert from 'node:assert/strict';
+import { readdirSync, renameSync } from 'node:fs';
+import { join as joinPaths } from 'node:path';
 import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { browserSetting } from '../../support/settings.ts';
 import { until } from '../../support/until.ts';
-import { run, Site } from './site.ts';
+import { run, Site, untilIn } from './site.ts';
 
 const server = process.env['BACKTAB_SERVER'] || 'redis';
 const isSql = !/^(redis|valkey)/.test(server);
@@ -40,23 +42,106 @@ function warningsOf(tab: Page): string[] {
   return lines;
 }
 
+/** Opens a tab with the database, and waits until it has copied the worker, which comes last. */
+async function joinWithCopy(site: Site): Promise<Page> {
+  const tab = await site.open('life');
+  await run(
+    tab,
+    `${CLIENT} scripts = []; const { createObjectURL } = URL;
+    URL.createObjectURL = (blob) => (blob.text().then((code) => scripts.push(code)), createObjectURL(blob));
+    ${START}`,
+  );
+  await untilIn(tab, `scripts.some((code) => code.startsWith('addEventListener'))`);
+  return tab;
+}
+
+/** Freezes a tab, as a phone does, and resumes it. */
+async function freeze(tab: Page): Promise<void> {
+  const session = await tab.createCDPSession();
+  await session.send('Network.clearBrowserCache');
+  for (const state of ['frozen', 'active'] as const)
+    await session.send('Page.setWebLifecycleState', { state });
+}
+
+const inChromium = { skip: browserSetting() !== 'chromium' && 'it needs the DevTools protocol' };
+
+test(`${server}: the only tab resumes without the web host, each time`, inChromium, async () => {
+  await using site = await Site.start(browserSetting(), server);
+  const tab = await joinWithCopy(site);
+  await run(tab, `freezes = 0; document.addEventListener('freeze', () => freezes++)`);
+  site.browser.goOffline();
+  for (let round = 1; round <= 3; round++) {
+    await run(tab, `await add(${round}, bytes('x'))`);
+    await freeze(tab);
+    assert.deepEqual(await run(tab, 'return [await count(), freezes]'), [round, round]);
+  }
+});
+
+test(`${server}: a tab resumes under a policy that refuses its copy`, inChromium, async () => {
+  await using site = await Site.start(browserSetting(), server);
+  const tab = await joinWithCopy(site);
+  await run(
+    tab,
+    `await add(0, bytes('x'));
+    const policy = { httpEquiv: 'Content-Security-Policy', content: "worker-src 'self'" };
+    document.head.append(Object.assign(document.createElement('meta'), policy));`,
+  );
+  await freeze(tab);
+  assert.equal(await run(tab, 'return count()'), 1);
+});
+
+test(`${server}: after a deploy, an old tab goes on or says to reload`, inChromium, async () => {
+  await using site = await Site.start(browserSetting(), server);
+  const tab = await joinWithCopy(site);
+  await run(tab, `await add(0, bytes('x'))`);
+  const modules = joinPaths(site.project.directory, 'node_modules');
+  const other = isPostgres ? 'db.pgDump()' : "start({ network: 'other' })";
+  // The first deploy renames only the server's package.
+  for (const name of readdirSync(modules).sort()) {
+    renameSync(joinPaths(modules, name), joinPaths(modules, `${name}-2`));
+    await freeze(tab);
+    assert.equal(await run(tab, 'return count()'), 1);
+    assert.match(String(await run(tab, `return failure(${other})`)), /HTTP 404.*reload the page/);
+  }
+});
+
+test(`${server}: on a full quota, each tab's calls succeed or say "no space"`, async (t) => {
+  await using site = await Site.start(browserSetting(), server);
+  await site.browser.limitStorage(isSql && !isPostgres ? 70e6 : 40e6);
+  const [first, second] = [await join(site), await join(site)];
+  const check = async (tab: Page, what: string, call: string): Promise<void> => {
+    const began = performance.now();
+    const outcome = String(await run(tab, `return failure((async () => { ${call} })())`));
+    t.diagnostic(`${what}, ${Math.round(performance.now() - began)} ms: ${outcome.slice(0, 170)}`);
+    assert.match(outcome, /^no error$|^(?!ETIMEDOUT).*\n?.*no space/i);
+  };
+  await check(
+    second,
+    'writes',
+    `for (let n = 0; ; n++) await add(n, crypto.getRandomValues(new Uint8Array(60_000)))`,
+  );
+  for (const tab of [second, first, second]) await check(tab, 'query', 'await count()');
+  if (isPostgres) await check(second, 'pgDump', 'await db.pgDump()');
+  await check(first, 'stop', 'await db.stop()');
+  await check(second, 'query after a takeover', 'await count()');
+  await check(await join(site, undefined, false), 'new tab', `${START} await count()`);
+});
+
 test(`${server}: a tab that stands by takes over without the web host`, async () => {
   await using site = await Site.start(browserSetting(), server);
   const first = await join(site);
   await run(first, `await add(0, bytes('x'))`);
   const second = await site.open('life');
-  const loaded = new Set<string>();
-  second.on('requestfinished', (request) => loaded.add(request.url()));
+  const loaded: string[] = [];
+  second.on('requestfinished', (request) => loaded.push(request.url()));
   await run(second, `${CLIENT} ${START}`);
-  const needed = [
-    /client\.js/,
-    /wasi-server\.js/,
-    /\.wasm/,
-    ...(isPostgres ? [/usr\.snapshot/] : isSql ? [/mariadb\.img/, /wasi-archive\.js/] : []),
-  ];
-  await until('the second tab has its files', () =>
-    needed.every((file) => file.test([...loaded].join())),
-  );
+  const ofPage = [/client\.js/, ...(isPostgres ? [/usr\.snapshot/] : [])];
+  const images = isSql && !isPostgres ? [/mariadb\.img/, /wasi-archive\.js/] : [];
+  // The page loads these too, for its copy.
+  const ofWorker = [/wasi-server\.js/, /\.wasm/, ...images];
+  const has = (count: number) => (file: RegExp) =>
+    loaded.filter((url) => file.test(url)).length >= count;
+  await until('the second tab has its files', () => ofPage.every(has(1)) && ofWorker.every(has(2)));
   site.browser.goOffline();
   await first.close();
   assert.equal(await run(second, `await add(1, bytes('y')); return count()`), 2);
