@@ -13,7 +13,8 @@ import { HEADER_SIZE } from './format.ts';
 import type { LogWriter } from './log-place.ts';
 import { takeFile } from './pool.ts';
 import { LoggedSnapshot } from './snapshot.ts';
-import { LoggedStore, type LoggedStoreOptions } from './store.ts';
+import type { LoggedStoreOptions } from './owner.ts';
+import { LoggedStore } from './store.ts';
 
 const LOG_SIZE = 64 << 10;
 
