@@ -20,7 +20,7 @@ using raft::Bug;
 
 constexpr struct {
   Bug bug;
-  // One that has found it. After a change to what seeds mean another may be the first.
+  // A seed that finds the bug. A change to how seeds choose faults may require another one.
   uint64_t seed;
   const char* name;
   const char* scenario = "everything";

@@ -56,24 +56,34 @@ suite('a bundle in Chromium', () => {
   test("a server runs the page's module, without reading its program", async () => {
     const { page } = await visitAfter(() => {
       const create = URL.createObjectURL.bind(URL);
+      const revoked: string[] = [];
+      Object.assign(globalThis, { revoked });
       URL.createObjectURL = (file: Blob) => {
         const url = create(file);
         // Only the program of Redis is that large.
-        if (file.size > 2.5e6) URL.revokeObjectURL(url);
+        if (file.size > 2.5e6) {
+          URL.revokeObjectURL(url);
+          revoked.push(url);
+        }
         return url;
       };
     });
+    assert.equal(await page.evaluate('revoked.length'), 1, 'the program was made unreadable');
     await page.close();
   });
 
   test('a server compiles its program itself if the cache refuses that', async () => {
     const { page } = await visitAfter(() => {
-      Cache.prototype.put = () => Promise.reject(new Error('full'));
+      Cache.prototype.put = () => {
+        Object.assign(globalThis, { wasRefused: true });
+        return Promise.reject(new Error('full'));
+      };
       Cache.prototype.match = async function (this: Cache, request) {
         await this.delete(request);
         return undefined;
       };
     });
+    assert.equal(await page.evaluate('globalThis.wasRefused'), true);
     await page.close();
   });
 });

@@ -101,7 +101,7 @@ void Release(uintptr_t address, size_t size) {
 
 void Keep(uintptr_t address, size_t size) {
   kept_begin = PageOf(address);
-  kept_end = PageOf(address + std::min(size, kMostKeptForMappings));
+  kept_end = PageOf(address + std::min(size, kMaxKeptForMappings));
 }
 
 PageRun RunAt(uintptr_t address, size_t most) {

@@ -58,7 +58,7 @@ void SetForkAdvice(uintptr_t address, size_t size, unsigned bits, bool set);
 void KeepForMappings(uintptr_t address, size_t size);
 
 // The heaps should rather reuse pages than make the memory grow by much more than this.
-inline constexpr size_t kMostKeptForMappings = size_t{4} << 20;
+inline constexpr size_t kMaxKeptForMappings = size_t{4} << 20;
 
 enum class PageOwner : uint8_t {
   kNone,  // free, or beyond the end of memory

@@ -86,9 +86,9 @@ class NetlinkSocket final : public Socket, public ListNode<> {
 
   long Receive(IoVector& vector, IncomingMessage& message) override {
     if ((message.flags & MSG_OOB) != 0) return -EOPNOTSUPP;
-    Patience patience(*this, options_.receive_timeout, message.flags);
+    BlockingCall call(*this, options_.receive_timeout, message.flags);
     if (error_ != 0) return ReportError();
-    while (answers_.empty()) RETURN_IF_ERROR(patience.Wait(kReadable, "a netlink message"));
+    while (answers_.empty()) RETURN_IF_ERROR(call.Wait(kReadable, "a netlink message"));
     const Answer* const answer = answers_.front();
     const long result = message.PutDatagram(answer->bytes, vector);
     if (message.source != nullptr) StoreAddress(0, 0, *message.source);

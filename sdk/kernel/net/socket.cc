@@ -94,7 +94,7 @@ long Socket::Ioctl(uint32_t request, UserAddress argument) {
   return result < 0 ? result : User<int>(argument).Write(static_cast<int>(result));
 }
 
-long Socket::Patience::Wait(Events events, const char* purpose, Room room) {
+long Socket::BlockingCall::Wait(Events events, const char* purpose, Room room) {
   if (events == kWritable) socket_.lacked_room_ = true;
   if (!blocks()) return -EAGAIN;
   if (timeout_ == kNever) return Sleep(events, purpose, room);
@@ -103,7 +103,7 @@ long Socket::Patience::Wait(Events events, const char* purpose, Room room) {
   return result == -ETIMEDOUT ? -EAGAIN : NeverRestart(result);
 }
 
-long Socket::Patience::Sleep(Events events, const char* purpose, Room room) {
+long Socket::BlockingCall::Sleep(Events events, const char* purpose, Room room) {
   // A name may stand for another socket than at the last attempt.
   if (room.owner != room_owner_.get()) {
     place_.Leave();

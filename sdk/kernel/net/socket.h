@@ -91,9 +91,9 @@ class Socket : public File {
   };
 
   // The waits of one call, under SO_RCVTIMEO or SO_SNDTIMEO.
-  class Patience {
+  class BlockingCall {
    public:
-    Patience(Socket& socket, Nanoseconds timeout, int flags)
+    BlockingCall(Socket& socket, Nanoseconds timeout, int flags)
         : socket_(socket),
           timeout_((flags & MSG_DONTWAIT) != 0 ? 0 : timeout),
           peeks_((flags & MSG_PEEK) != 0) {}

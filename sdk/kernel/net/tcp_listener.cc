@@ -84,7 +84,7 @@ void TcpSocket::UpdateBacklog() {
 }
 
 long TcpSocket::Accept(Ref<Socket>& connection, SocketAddress* peer) {
-  Patience patience(*this, options_.receive_timeout, 0);
+  BlockingCall call(*this, options_.receive_timeout, 0);
   Ref<TcpSocket> accepted;
   for (;;) {
     if (!IsListening()) return -EINVAL;
@@ -100,7 +100,7 @@ long TcpSocket::Accept(Ref<Socket>& connection, SocketAddress* peer) {
       if (result != -EAGAIN) return result;
       InputEvent().Arm();
     }
-    RETURN_IF_ERROR(patience.Wait(kReadable, "a connection to accept"));
+    RETURN_IF_ERROR(call.Wait(kReadable, "a connection to accept"));
   }
   if (peer != nullptr) {
     IpEndpoint remote;

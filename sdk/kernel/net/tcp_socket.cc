@@ -80,9 +80,9 @@ long TcpSocket::Connect(const SocketAddress& address) {
   } else if (IsListening() || (state_ == State::kConnected && !unreported_)) {
     return -EISCONN;
   }
-  Patience patience(*this, options_.send_timeout, 0);
+  BlockingCall call(*this, options_.send_timeout, 0);
   // Linux never reports the outcome in the call that starts a non-blocking connection.
-  const long result = starts && !patience.blocks() ? -EAGAIN : AwaitConnection(patience);
+  const long result = starts && !call.blocks() ? -EAGAIN : AwaitConnection(call);
   if (result == -EAGAIN) return starts ? -EINPROGRESS : -EALREADY;
   RETURN_IF_ERROR(result);
   unreported_ = false;
@@ -128,9 +128,9 @@ void TcpSocket::CheckConnecting() {
   waiters().Notify(kStateChange);
 }
 
-long TcpSocket::AwaitConnection(Patience& patience) {
+long TcpSocket::AwaitConnection(BlockingCall& call) {
   for (CheckConnecting(); state_ == State::kConnecting; CheckConnecting()) {
-    RETURN_IF_ERROR(patience.Wait(kWritable, "a connection to be established"));
+    RETURN_IF_ERROR(call.Wait(kWritable, "a connection to be established"));
   }
   return 0;
 }

@@ -52,7 +52,7 @@ class TcpSocket final : public InetSocket, public ListNode<TcpSocket> {
   // Connecting
   long StartConnecting(const SocketAddress& address);
   void CheckConnecting();
-  long AwaitConnection(Patience& patience);
+  long AwaitConnection(BlockingCall& call);
   long Disconnect();
   long RenewIfSpent(int host_family);
 

@@ -9,7 +9,7 @@ namespace kernel {
 namespace {
 
 // How far a socket reads ahead. Beyond this and the host's own buffer, the peer has to wait.
-constexpr size_t kMostKept = size_t{1} << 20;
+constexpr size_t kMaxReadAhead = size_t{1} << 20;
 
 // Segments below the first size are gathered into one write of at most the second.
 constexpr size_t kSmallSegment = size_t{16} << 10;
@@ -19,7 +19,7 @@ constexpr size_t kLargestGather = size_t{64} << 10;
 
 Events TcpSocket::ReadAhead(size_t limit) {
   // After a failure nobody asks the host again, so nothing may stay there.
-  if (!broken_) limit = std::min(limit, kMostKept);
+  if (!broken_) limit = std::min(limit, kMaxReadAhead);
   Events news = 0;
   while (kept_.size() < limit && !input_ended_) {
     const Bytes room = kept_.Reserve();
@@ -84,15 +84,15 @@ void TcpSocket::TakeInput(IoVector& vector, bool discard) {
     if (count < 0) waiters().Notify(InputEnded(count));
     if (count < static_cast<long>(asked)) break;
   }
-  if (reads_ahead_ && !input_ended_ && kept_.size() < kMostKept) InputEvent().Arm();
+  if (reads_ahead_ && !input_ended_ && kept_.size() < kMaxReadAhead) InputEvent().Arm();
 }
 
 long TcpSocket::Receive(IoVector& vector, IncomingMessage& message) {
   const int flags = message.flags;
   if ((flags & MSG_ERRQUEUE) != 0) return -EAGAIN;
   if ((flags & MSG_OOB) != 0) return IsListening() ? -ENOTCONN : -EINVAL;
-  Patience patience(*this, options_.receive_timeout, flags);
-  if (state_ == State::kConnecting) RETURN_IF_ERROR(AwaitConnection(patience));
+  BlockingCall call(*this, options_.receive_timeout, flags);
+  if (state_ == State::kConnecting) RETURN_IF_ERROR(AwaitConnection(call));
   const size_t size = vector.remaining();
   const size_t target = ReceiveTarget(size, flags);
   const bool peeks = (flags & MSG_PEEK) != 0 || size == 0;
@@ -109,13 +109,13 @@ long TcpSocket::Receive(IoVector& vector, IncomingMessage& message) {
       TakeInput(vector, discards);
     }
     const size_t count = peeks ? kept_.size() : vector.done();
-    if (count >= (peeks ? std::min(target, kMostKept) : target)) break;
+    if (count >= (peeks ? std::min(target, kMaxReadAhead) : target)) break;
     if (input_shut_) {
       if (count == 0 && !peer_ended_) result = ReportError();
       break;
     }
-    if (patience.blocks()) InputEvent().Arm();
-    result = patience.Wait(kReadable, "data on a connection");
+    if (call.blocks()) InputEvent().Arm();
+    result = call.Wait(kReadable, "data on a connection");
     if (result < 0) break;
   }
   if (peeks) discards ? vector.Skip(kept_.size()) : vector.CopyOut(kept_.bytes());
@@ -143,14 +143,14 @@ long TcpSocket::SendError(int flags) {
 
 long TcpSocket::Send(IoVector& vector, const OutgoingMessage& message) {
   if ((message.flags & (MSG_OOB | MSG_FASTOPEN)) != 0) return -EOPNOTSUPP;
-  Patience patience(*this, options_.send_timeout, message.flags);
-  if (state_ == State::kConnecting) RETURN_IF_ERROR(AwaitConnection(patience));
+  BlockingCall call(*this, options_.send_timeout, message.flags);
+  if (state_ == State::kConnecting) RETURN_IF_ERROR(AwaitConnection(call));
   while (state_ == State::kConnected && !output_shut_) {
     long result = host_.Room();
     const bool full = result == 0;
     if (result > 0 && vector.remaining() > 0) {
       result = WriteSome(vector, static_cast<size_t>(result));
-      if (result > 0 && patience.blocks()) result = host_.Flush();
+      if (result > 0 && call.blocks()) result = host_.Flush();
     }
     if (result < 0) {
       waiters().Notify(OutputEnded(result));
@@ -158,7 +158,7 @@ long TcpSocket::Send(IoVector& vector, const OutgoingMessage& message) {
       return static_cast<long>(vector.done());
     } else if (full) {
       WatchOutput();
-      result = patience.Wait(kWritable, "room to send on a connection");
+      result = call.Wait(kWritable, "room to send on a connection");
       if (result < 0) return vector.DoneOr(result);
     }
   }
@@ -176,8 +176,8 @@ Events TcpSocket::StreamReadiness(Events interest) {
   } else if (looks_ahead) {
     reads_ahead_ = true;
     // Other waiters have been notified of whatever this finds, since the event is not armed.
-    if (kept_.size() < kMostKept && InputEvent().Check()) ReadAhead(SIZE_MAX);
-    readable = kept_.size() >= std::min(low_water, kMostKept) || host_has_input_;
+    if (kept_.size() < kMaxReadAhead && InputEvent().Check()) ReadAhead(SIZE_MAX);
+    readable = kept_.size() >= std::min(low_water, kMaxReadAhead) || host_has_input_;
   } else if ((interest & kReadable) != 0) {
     readable = !kept_.empty() || host_has_input_ || InputEvent().Check();
   }

@@ -225,15 +225,15 @@ void UdpSocket::PutControl(const Kept& kept, IncomingMessage& message) {
 
 long UdpSocket::Receive(IoVector& vector, IncomingMessage& message) {
   if ((message.flags & MSG_ERRQUEUE) != 0) return -EAGAIN;
-  Patience patience(*this, options_.receive_timeout, message.flags);
+  BlockingCall call(*this, options_.receive_timeout, message.flags);
   const bool peeks = (message.flags & MSG_PEEK) != 0;
   for (;;) {
     if (error_ == 0 && kept_.empty() && TakeOne() == kReadable && peeks)
       waiters().Notify(kReadable);
     if (error_ != 0) return ReportError();
     if (!kept_.empty()) break;
-    if (input_shut_ && patience.blocks()) return 0;
-    RETURN_IF_ERROR(patience.Wait(kReadable, "a datagram"));
+    if (input_shut_ && call.blocks()) return 0;
+    RETURN_IF_ERROR(call.Wait(kReadable, "a datagram"));
   }
   const Kept& kept = *kept_.front();
   const long result = message.PutDatagram(kept.datagram.payload(), vector);
@@ -254,7 +254,7 @@ long UdpSocket::Transmit(ConstBytes payload, const IpEndpoint& destination,
     if (interface == 0) interface = multicast_interface_;
     if (interface != 0) source = AddressOf(interface, destination.address.family);
   }
-  Patience patience(*this, options_.send_timeout, message.flags);
+  BlockingCall call(*this, options_.send_timeout, message.flags);
   for (;;) {
     // WASI's connected sockets send to their peer only.
     const bool elsewhere = connected_ && destination != peer_;
@@ -265,7 +265,7 @@ long UdpSocket::Transmit(ConstBytes payload, const IpEndpoint& destination,
     if (elsewhere) OpenStreams(peer_if_connected());
     if (result != -EAGAIN) return result < 0 ? result : static_cast<long>(payload.size());
     WatchOutput();
-    RETURN_IF_ERROR(patience.Wait(kWritable, "room to send a datagram"));
+    RETURN_IF_ERROR(call.Wait(kWritable, "room to send a datagram"));
   }
 }
 

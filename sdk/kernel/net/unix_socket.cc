@@ -96,14 +96,14 @@ long UnixSocket::ConnectDatagrams(const SocketAddress& address) {
 long UnixSocket::Connect(const SocketAddress& address) {
   if (is_datagram()) return ConnectDatagrams(address);
   RETURN_IF_ERROR(AutobindForCredentials());
-  Patience patience(*this, options_.send_timeout, 0);
+  BlockingCall call(*this, options_.send_timeout, 0);
   Ref<Endpoint> found;
   for (;;) {
     RETURN_IF_ERROR(Find(address, found));
     if (!found->socket->listening_ || found->socket->input_shut_) return -ECONNREFUSED;
     if (!found->socket->IsFullFor(*this)) break;
     const Room room = {&found->senders, found.get()};
-    RETURN_IF_ERROR(patience.Wait(kWritable, "room in a listener's backlog", room));
+    RETURN_IF_ERROR(call.Wait(kWritable, "room in a listener's backlog", room));
   }
   if (peer_) return -EISCONN;
   if (listening_) return -EINVAL;
@@ -134,10 +134,10 @@ long UnixSocket::Listen(int backlog) {
 long UnixSocket::Accept(Ref<Socket>& connection, SocketAddress* peer_address) {
   if (is_datagram()) return -EOPNOTSUPP;
   if (!listening_) return -EINVAL;
-  Patience patience(*this, options_.receive_timeout, 0);
+  BlockingCall call(*this, options_.receive_timeout, 0);
   while (queue_.empty()) {
-    if (input_shut_ && patience.blocks()) return -EINVAL;
-    RETURN_IF_ERROR(patience.Wait(kReadable, "a connection to accept"));
+    if (input_shut_ && call.blocks()) return -EINVAL;
+    RETURN_IF_ERROR(call.Wait(kReadable, "a connection to accept"));
   }
   connection = queue_.front()->connection;
   DropFirst();

@@ -114,7 +114,7 @@ long UnixSocket::SendBytes(IoVector& vector, const OutgoingMessage& message,
     return peer_ ? -EISCONN : -EOPNOTSUPP;
   }
   if (!peer_) return -ENOTCONN;
-  Patience patience(*this, options_.send_timeout, message.flags);
+  BlockingCall call(*this, options_.send_timeout, message.flags);
   for (bool waited = false;;) {
     if (output_shut_ || peer()->input_shut_) {
       if (vector.done() > 0) break;
@@ -128,7 +128,7 @@ long UnixSocket::SendBytes(IoVector& vector, const OutgoingMessage& message,
     // With MSG_OOB the last byte is urgent, and goes into a message of its own.
     const size_t plain = vector.remaining() - ((message.flags & MSG_OOB) != 0 ? 1 : 0);
     const size_t size = std::clamp<size_t>(plain, 1, std::min(limit / 2, kLargestPiece));
-    const long result = waited ? patience.Wait(kWritable, "room to send on a connection")
+    const long result = waited ? call.Wait(kWritable, "room to send on a connection")
                                : NewMessage(vector, size, rights, *peer());
     if (result < 0) return vector.DoneOr(result);
     if (plain == 0 && !waited) {
@@ -150,7 +150,7 @@ long UnixSocket::SendPacket(IoVector& vector, const OutgoingMessage& message,
   RETURN_IF_ERROR(AutobindForCredentials());
   const size_t size = vector.remaining();
   if (size > send_buffer_size() - kDatagramMargin) return -EMSGSIZE;
-  Patience patience(*this, options_.send_timeout, message.flags);
+  BlockingCall call(*this, options_.send_timeout, message.flags);
   for (;;) {
     if (error_ != 0) return ReportError();
     if (output_shut_) return -EPIPE;
@@ -171,11 +171,11 @@ long UnixSocket::SendPacket(IoVector& vector, const OutgoingMessage& message,
         return static_cast<long>(size);
       }
       // After EAGAIN, edge-triggered waiters expect a notification.
-      if (receiver == peer() && (!patience.blocks() || options_.send_timeout != kNever))
+      if (receiver == peer() && (!call.blocks() || options_.send_timeout != kNever))
         target->room.Add(relay_);
     }
     const Room room = {target ? &target->senders : nullptr, target.get()};
-    RETURN_IF_ERROR(patience.Wait(kWritable, "room to send a datagram", room));
+    RETURN_IF_ERROR(call.Wait(kWritable, "room to send a datagram", room));
   }
 }
 
@@ -248,7 +248,7 @@ bool UnixSocket::CopyBytes(IoVector& vector, IncomingMessage& message) {
 }
 
 long UnixSocket::ReceiveBytes(IoVector& vector, IncomingMessage& message) {
-  Patience patience(*this, options_.receive_timeout, message.flags);
+  BlockingCall call(*this, options_.receive_timeout, message.flags);
   const size_t target = ReceiveTarget(vector.remaining(), message.flags);
   for (;;) {
     if (!queue_.empty()) {
@@ -259,7 +259,7 @@ long UnixSocket::ReceiveBytes(IoVector& vector, IncomingMessage& message) {
     if (vector.done() >= target) break;
     if (error_ != 0) return vector.DoneOr(ReportError());
     if (input_shut_) break;
-    if (const long result = patience.Wait(kReadable, "data on a connection"); result < 0) {
+    if (const long result = call.Wait(kReadable, "data on a connection"); result < 0) {
       return vector.DoneOr(result);
     }
   }
@@ -267,12 +267,12 @@ long UnixSocket::ReceiveBytes(IoVector& vector, IncomingMessage& message) {
 }
 
 long UnixSocket::ReceivePacket(IoVector& vector, IncomingMessage& message) {
-  Patience patience(*this, options_.receive_timeout, message.flags);
+  BlockingCall call(*this, options_.receive_timeout, message.flags);
   for (;;) {
     if (error_ != 0) return ReportError();
     if (!queue_.empty()) break;
-    if (input_shut_ && (patience.blocks() || !is_datagram())) return 0;
-    RETURN_IF_ERROR(patience.Wait(kReadable, "a datagram"));
+    if (input_shut_ && (call.blocks() || !is_datagram())) return 0;
+    RETURN_IF_ERROR(call.Wait(kReadable, "a datagram"));
   }
   const Message& first = *queue_.front();
   const long result = message.PutDatagram(first.data.bytes(), vector);

@@ -2,6 +2,7 @@
  * Reads the outline of a WebAssembly binary: enough to tell what it is, what it imports and exports.
  */
 
+import { readLeb128 } from './leb128.ts';
 import { section } from './wasm-encoder.ts';
 
 /** An import of a core module. */
@@ -199,13 +200,7 @@ export class Reader {
   }
 
   unsigned(): number {
-    let value = 0;
-    for (let shift = 0; shift < 35; shift += 7) {
-      const byte = this.byte();
-      value += (byte & 0x7f) * 2 ** shift;
-      if (byte < 0x80) return value;
-    }
-    throw new RangeError('a number is too long');
+    return readLeb128(this, 5);
   }
 
   /** The length of a vector. Each element has at least one byte. */

@@ -51,7 +51,7 @@ void SetForkAdvice(uintptr_t address, size_t size, unsigned bits, bool set) {
 }
 
 void KeepForMappings(uintptr_t address, size_t size) {
-  CurrentAddressSpace().Keep(RangeAt(address, std::min(size, kMostKeptForMappings)));
+  CurrentAddressSpace().Keep(RangeAt(address, std::min(size, kMaxKeptForMappings)));
 }
 
 PageRun PageRunAt(uintptr_t address, size_t most) {

@@ -1,4 +1,9 @@
+import { readLeb128 } from '../leb128.ts';
+
 const utf8 = new TextDecoder();
+
+/** The bytes of a 128-bit constant in LEB128. */
+const LONGEST_NUMBER = 19;
 
 /** Reads the little-endian values of a DWARF section. Reading past its end throws a RangeError. */
 export class Cursor {
@@ -29,12 +34,12 @@ export class Cursor {
 
   /** An unsigned LEB128 number. */
   unsigned(): number {
-    return this.#variable(false);
+    return readLeb128(this, LONGEST_NUMBER);
   }
 
   /** A signed LEB128 number. */
   signed(): number {
-    return this.#variable(true);
+    return readLeb128(this, LONGEST_NUMBER, true);
   }
 
   /** A string that ends in a null byte. */
@@ -49,16 +54,6 @@ export class Cursor {
     const end = this.fixed(4) + this.offset;
     if (end > this.#bytes.length) throw new RangeError('a unit is longer than its section');
     return end;
-  }
-
-  #variable(isSigned: boolean): number {
-    let value = 0;
-    for (let weight = 1; weight < 2 ** 133; weight *= 128) {
-      const byte = this.byte();
-      value += (byte & 0x7f) * weight;
-      if (byte < 0x80) return isSigned && byte >= 0x40 ? value - weight * 128 : value;
-    }
-    throw new RangeError('a number is too long');
   }
 }
 
