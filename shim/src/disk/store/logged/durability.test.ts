@@ -337,3 +337,11 @@ test('a snapshot reports no damage for a log that changes or is freed while it i
     await assertRecords(await opened(owner.snapshot()), 3);
   }
 });
+
+test('a commit during the drain of a close is refused, and not freed with the log', async () => {
+  const owner = await ownerAfter(3);
+  const closing = owner.logged.close();
+  await assert.rejects(owner.add(4), /the store is closed/);
+  await closing;
+  await owner.assertDurable(3);
+});

@@ -102,7 +102,10 @@ export class LoggedStore implements NamedStore {
 
   #commitToTables(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
     const { store, invariants } = this.#owner;
-    invariants.assert(this.#changes.length === 0, 'no commit overtakes those in the log');
+    invariants.assert(
+      this.#state.kind !== 'marked' && this.#changes.every(({ isEmpty }) => isEmpty),
+      'no commit overtakes those in the log',
+    );
     return store.commit(operations, durability);
   }
 
@@ -233,7 +236,7 @@ export class LoggedStore implements NamedStore {
 
   #enterMarked(pending: Changes): MarkedStore {
     const marked = new MarkedStore(this.#owner, this.#reads, pending, {
-      // A disk with a log of its own keeps it until it closes. So this owner has not mounted yet.
+      // An owner keeps its own log until it closes, so an open disk gets here only before its mount.
       onunmarked: () => (this.#state = { kind: 'unmounted' }),
       onlost: (error) => this.#lose(error),
     });
@@ -246,6 +249,8 @@ export class LoggedStore implements NamedStore {
   // ---- closing -------------------------------------------------------------------------------
 
   async close(isAbrupt = false): Promise<void> {
+    // A commit that was appended during the last drain would be freed with the log.
+    this.#isClosed = true;
     try {
       if (isAbrupt) return;
       if (this.#state.kind === 'marked') await this.#state.marked.unmark();
