@@ -89,7 +89,7 @@ export const MAX_SEGMENT = 256 * 1024;
 export const MAX_DATAGRAM = 65507;
 /** The largest receive window. */
 export const MAX_WINDOW = 4 * 1024 * 1024;
-/** The same for a peer that has said that it knows this one: long lines have much under way. */
+/** The largest receive window after the peer's PING with flag WIDE, for links with high latency. */
 export const WIDE_WINDOW = 16 * 1024 * 1024;
 
 /** The end of a connection a frame comes from. */

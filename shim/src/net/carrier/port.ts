@@ -137,7 +137,7 @@ function isEmpty(message: unknown): boolean {
 
 /** A broker for all who can call it. */
 export class PortExchange implements PortBroker {
-  /** Who has asked for a port and waits for the other end, by channel. */
+  /** The requests that wait for the other end, by channel. */
   readonly #waiting = new Map<string, (port: MessagePort) => void>();
 
   request(channel: string, granted: (port: MessagePort) => void): () => void {

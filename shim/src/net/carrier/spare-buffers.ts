@@ -6,7 +6,7 @@ import type { Host } from '../../host/host.ts';
 import { perHost } from '../../host/per-host.ts';
 import { MAX_SEGMENT } from '../frame.ts';
 
-/** What one connection has under way with the usual buffers. */
+/** What one connection has in flight with the usual buffers. */
 const MOST_SPARES = 6;
 
 const sparesOf = perHost((): ArrayBuffer[] => []);

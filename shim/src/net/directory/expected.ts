@@ -6,7 +6,7 @@ import { NetError } from '../errors.ts';
 import { nodeAddress, readDirectory, resourceName } from './directory.ts';
 
 /** How long a client waits, in milliseconds. */
-const PATIENCE_MS = 60_000;
+const WAIT_TIMEOUT_MS = 60_000;
 
 const PAUSE_MS = 25;
 
@@ -35,7 +35,7 @@ export async function whileExpected<T>(
   target: string,
   connect: () => Promise<T>,
 ): Promise<T> {
-  const deadline = host.now() + PATIENCE_MS;
+  const deadline = host.now() + WAIT_TIMEOUT_MS;
   for (let retries = RETRIES; ;) {
     try {
       return await connect();

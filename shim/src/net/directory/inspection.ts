@@ -11,7 +11,7 @@ import { nodeAddress, readDirectory, resourceName } from './directory.ts';
 import type { LockHolder } from '../../host/locks.ts';
 
 /** How long a node may take to answer, in milliseconds; a busy or frozen one does not. */
-const PATIENCE_MS = 250;
+const ANSWER_TIMEOUT_MS = 250;
 
 /** A snapshot of a node's sockets. Socket addresses look like `10.0.0.1:80` or `[fd00:b7ab::1]:80`. */
 export interface StackInfo {
@@ -130,7 +130,7 @@ export async function inspectNetwork(
     if (answers.size >= expected) resolve(undefined);
   });
   const question = carrier.open(questionChannel(network), () => undefined);
-  const stopWaiting = host.after(PATIENCE_MS, () => resolve(undefined));
+  const stopWaiting = host.after(ANSWER_TIMEOUT_MS, () => resolve(undefined));
   try {
     question.post(new TextEncoder().encode(token).buffer);
     const { nodes, listeners } = await readDirectory(locks, network);

@@ -78,7 +78,7 @@ export class Peers {
     const peer = this.#peers.get(id);
     if (peer === undefined) return;
     this.#peers.delete(id);
-    // Who is only silent may come back, and is welcome.
+    // A node that is only unreachable may come back, so its frames must not be dropped.
     if (!isSilent) this.#dead.add(id);
     if (this.#dead.size > REMEMBERED_DEAD) {
       const [oldest] = this.#dead;

@@ -109,8 +109,8 @@ export class Connection {
   #written = 0;
   #sent = 0;
   #sendLimit: number;
-  /** Whether the peer has been told that this end takes wide limits. */
-  #saidWide = false;
+  /** Whether a PING has told the peer that this end accepts a window of up to WIDE_WINDOW. */
+  #announcedWideWindow = false;
   #acknowledged = 0;
   #sendShut = false;
   #finSent = false;
@@ -318,7 +318,7 @@ export class Connection {
   }
 
   /** From now on, resets the connection if the peer stops reading. The node's exit waits for it. */
-  limitPatience(): void {
+  startLingerTimeout(): void {
     this.#unread = 0;
   }
 
@@ -329,7 +329,7 @@ export class Connection {
     this.#fail(error);
   }
 
-  /** Ends this end at once, without a word to the peer: the node is gone. */
+  /** Ends this end immediately and sends nothing to the peer, because the node is gone. */
   abandon(): void {
     this.#fail('ENETDOWN');
   }
@@ -339,7 +339,7 @@ export class Connection {
     if (!this.#ended) this.#advertise(1);
   }
 
-  /** Makes a larger send buffer known to those who wait for room. */
+  /** Wakes blocked writers, because the send buffer may have grown. */
   sendBufferChanged(): void {
     this.#outboxChanged.fire();
   }
@@ -429,12 +429,12 @@ export class Connection {
 
   /** The peer's node is dead, or cannot be heard any more. */
   peerDied(isSilent: boolean): void {
-    // Who has sent all it had, and has all that came, may go. Only sending fails from now on.
+    // If the peer had sent its FIN and nothing waits to be sent, this is no reset: only later writes fail.
     const isDone = this.#finReceived && this.#outbox.length === 0;
     this.#fail(isSilent ? 'ETIMEDOUT' : isDone ? 'EPIPE' : 'ECONNRESET');
   }
 
-  /** The peer asks for a sign of life, or for a wide limit. */
+  /** The peer requests an ACK. With `wide`, it also accepts a window of up to WIDE_WINDOW. */
   onPing(wide: boolean): void {
     if (this.#ended) return;
     this.#heard = true;
@@ -526,7 +526,7 @@ export class Connection {
     return Math.max(0, this.#options.sendBufferSize + this.#credit() - this.#outbox.length);
   }
 
-  /** Lets the wire take another way. Nothing is under way, or waits in the outbox. */
+  /** Lets the wire move to the trunk. No data may be in flight or in the outbox. */
   #settle(): void {
     const wire = this.#wire;
     if (wire?.settled === undefined) return;
@@ -561,10 +561,10 @@ export class Connection {
       this.#sent += length;
       wire.dataFrom(offset, this.#outbox, length);
     }
-    // On a long line, the usual limit is reached before the peer can raise it.
+    // On a link with high latency, the usual window fills before the peer's ACK can raise the limit.
     const isLong = this.#options.receiveBufferSize > MAX_WINDOW;
-    if (isLong && !this.#saidWide && this.#outbox.length > 0) {
-      this.#saidWide = true;
+    if (isLong && !this.#announcedWideWindow && this.#outbox.length > 0) {
+      this.#announcedWideWindow = true;
       wire.ping(true);
     }
     // A reset within the loop has emptied the outbox.

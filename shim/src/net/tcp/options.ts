@@ -24,7 +24,7 @@ export interface TcpOptions {
 /**
  * What the options are until they are set; Linux's values where Linux has one value. The receive
  * buffer holds a few frames of the largest size, so that a sender does not run out of credit while
- * an acknowledgement is under way; nothing is allocated before it is needed.
+ * an acknowledgement is in flight; nothing is allocated before it is needed.
  */
 export function defaultTcpOptions(): TcpOptions {
   return {

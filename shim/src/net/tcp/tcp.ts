@@ -43,7 +43,7 @@ const HANDSHAKE_TIMEOUT_MS = 60_000;
 
 /**
  * How long the channel of a connection that was given up stays open, in milliseconds, to reset what
- * the other end makes of a handshake that was already under way.
+ * the other end makes of a handshake that was already in flight.
  */
 const GIVEN_UP_LINGER_MS = 10_000;
 
@@ -185,11 +185,11 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
     for (const [connection, remote] of [...this.#connections]) {
       connection.close();
       // The owner of a published port sees better whether a client still reads, and resets it.
-      if (remote !== 'caller') connection.limitPatience();
+      if (remote !== 'caller') connection.startLingerTimeout();
     }
   }
 
-  /** Ends every socket and connection without a word to anybody. */
+  /** Ends every socket and connection, and sends nothing to the peers. */
   abandonAll(): void {
     this.#closedListeners.end();
     for (const connection of [...this.#connections.keys()]) connection.abandon();
@@ -211,7 +211,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
         `${formatSocketAddress(address)} is not an address of this node`,
       );
     }
-    // Which ephemeral port a listener gets is known when it listens; a client's is nobody's matter.
+    // The policy checks a listener's ephemeral port at `listen`, and does not restrict a client's.
     if (address.port !== 0) this.#checkBind({ address, families });
     return this.#ports.bind(address, socket, families);
   }
@@ -594,7 +594,7 @@ export class TcpLayer implements TcpSocketHost, ConnectionOwner {
       }
       const isFirst = attempts++ === 0;
       if (!isFirst) this.#counters.handshakesRepeated++;
-      // The request travels while the directory is asked: whoever answers first decides. But a listener
+      // The request travels while the directory is asked: the first answer decides. But a listener
       // may take the request and close before its answer is here. So the directory is asked first, and
       // once a request has left, only the node can tell whether it was refused: by its answer, or by
       // the list of connections that it publishes when the listener closes.

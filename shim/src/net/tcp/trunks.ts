@@ -28,7 +28,7 @@ import { Receivers } from './receivers.ts';
 /** Frames are collected up to so many bytes. */
 const MAX_BUNDLE = 64 * 1024;
 
-/** Larger frames leave alone: copying them would cost more than a message. */
+/** Larger frames are posted in a bundle of their own: copying them would cost more than a message. */
 const MAX_COLLECTED = 8 * 1024;
 
 /** Takes what comes from the other end of a connection; undefined for what is no frame of that end. */
@@ -40,7 +40,7 @@ type Receive = (frame: ConnectionFrame | undefined) => void;
  * A message between two contexts costs a browser far more than the bytes in it. So two nodes open a
  * trunk with their first connection: a channel on which the frames of all travel together. A
  * connection that comes about before the other node listens there has its own channel, and moves to the
- * trunk when nothing is under way that could be overtaken.
+ * trunk when it has no data in flight that could be overtaken.
  */
 export class ConnectionChannels {
   readonly #host: Host;
@@ -49,7 +49,7 @@ export class ConnectionChannels {
   readonly #peers: Peers;
   readonly #counters: Counters;
   readonly #trunks = new Map<string, Trunk>();
-  /** Who takes the frames that come by trunks, by their connection's token. */
+  /** The receivers of the frames that arrive on trunks, by their connection's token. */
   readonly #receivers = new Receivers<{ readonly from: Side; readonly receive: Receive }>();
 
   constructor(
@@ -114,9 +114,9 @@ export class ConnectionChannel implements Channel {
   readonly #own: Channel;
   readonly #token: Uint8Array;
   readonly #closed: () => void;
-  /** By which frames are sent, once the other node listens there. */
+  /** The trunk on which frames are sent; undefined while they use the connection's own channel. */
   #trunk: Trunk | undefined;
-  /** The trunk before that. */
+  /** The trunk that this connection has yet to move to. */
   #awaited: Trunk | undefined;
 
   constructor(own: Channel, token: string, closed: () => void) {
@@ -165,7 +165,7 @@ export class ConnectionChannel implements Channel {
   }
 }
 
-/** What a trunk tells those whose frames it carries. */
+/** The callbacks through which a trunk reports to its owner. */
 interface TrunkOwner {
   readonly invariants: Invariants;
   readonly deliver: BundledFrame;
@@ -299,7 +299,8 @@ export class Trunk implements Dependent {
       this.#owner.violated();
       return;
     }
-    // Whoever came first was not heard.
+    // If this node opened the trunk first, the peer was not listening yet and missed its TRUNK frame.
+    // The peer listens now, so send the frame once more.
     if (!this.#isShared) this.#channel.post(encodeTrunk(this.#route, this.headroom));
     this.#isShared = true;
   }

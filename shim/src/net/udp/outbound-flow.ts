@@ -21,7 +21,7 @@ const PROBE_BYTES = 1024 * 1024;
 /** The interval at which the limits are checked, in milliseconds. */
 const CHECK_MS = 10;
 /** The number of checks without a report after which a receiver is silent. */
-const PATIENCE = 20;
+const SILENCE_CHECKS = 20;
 
 /** A receiver is active for this many milliseconds after a report. */
 const ACTIVE_MS = 500;
@@ -172,7 +172,7 @@ export class OutboundFlow {
     if (this.#sentAtProbe === 0 && this.#isQueued) {
       // A query would leave the start of a fast burst without probes.
       const known = this.#context.directory.lastSeenAt(this.#hostNumber);
-      if (known?.answersProbes === true) this.#meet(known.id, PATIENCE);
+      if (known?.answersProbes === true) this.#meet(known.id, SILENCE_CHECKS);
     }
     this.#framesSinceProbe = 0;
     this.#sentAtProbe = this.#sent;
@@ -221,7 +221,7 @@ export class OutboundFlow {
     this.#sentToNobody = node === undefined ? this.#sentToNobody + this.#inFlight : 0;
     if (node?.answersProbes === true && this.#isQueued) {
       // The first report comes only after all frames so far.
-      this.#meet(node.id, PATIENCE + 2 * skippedProbes);
+      this.#meet(node.id, SILENCE_CHECKS + 2 * skippedProbes);
       this.#probe();
     } else {
       this.#taken = this.#sent;
@@ -229,8 +229,8 @@ export class OutboundFlow {
     for (const frame of waiting) this.send(frame);
   }
 
-  #meet(id: string, patience: number): void {
-    this.#checksLeft = patience;
+  #meet(id: string, checks: number): void {
+    this.#checksLeft = checks;
     const { directory, carrier } = this.#context;
     const name = flowChannel(directory.network, directory.node.id, id);
     const receiver: Receiver = {
@@ -257,7 +257,7 @@ export class OutboundFlow {
   #onReport(receiver: Receiver, count: number): void {
     if (count <= this.#taken || count > this.#sent) return;
     this.#taken = count;
-    this.#checksLeft = PATIENCE;
+    this.#checksLeft = SILENCE_CHECKS;
     this.#reportedAt = this.#context.host.now();
     this.#noteAwake();
     // An older report may come from a receiver that has died since.

@@ -6,7 +6,7 @@ import type { Bucket, Change, News } from './engine.ts';
 const SILENCE = 1 / 3;
 
 /** How long news may wait for one that is missing, in milliseconds. */
-const PATIENCE_MS = 1000;
+const GAP_TIMEOUT_MS = 1000;
 
 /** How far this node's clock may be off the time of day that it had, in milliseconds: it stops in sleep. */
 const MOST_DRIFT_MS = 1000;
@@ -45,7 +45,7 @@ export async function followKeys(
   const begunAt = host.now();
   let heardAt = begunAt;
   let dayTime = 0;
-  let cancelPatience: Cancel | undefined;
+  let cancelGapTimeout: Cancel | undefined;
   let isFinished = false;
   /** News that came before those that they follow: the server mixes up a few under load. */
   const early = new Map<number, News>();
@@ -67,10 +67,10 @@ export async function followKeys(
       early.delete(++revision);
       take({ ...next, isUpdate: true, created: new Date(now + ahead) });
       heardAt = now;
-      cancelPatience?.();
-      cancelPatience = undefined;
+      cancelGapTimeout?.();
+      cancelGapTimeout = undefined;
     }
-    if (early.size > 0) cancelPatience ??= host.after(PATIENCE_MS, finish);
+    if (early.size > 0) cancelGapTimeout ??= host.after(GAP_TIMEOUT_MS, finish);
   };
   const stopHearing = bucket.hear(hear);
   let stopProbing: Cancel | undefined;
@@ -119,7 +119,7 @@ export async function followKeys(
   } finally {
     isFinished = true;
     stopProbing?.();
-    cancelPatience?.();
+    cancelGapTimeout?.();
     stopHearing();
   }
 }

@@ -21,7 +21,7 @@ import type { NatsOptions } from './options.ts';
 import { headroomOf } from './packet.ts';
 import { connectByWebSocket } from './web-connection.ts';
 
-/** How long what is under way may take when a node leaves, in milliseconds. */
+/** How long what is in flight may take when a node leaves, in milliseconds. */
 const LINGER_MS = 3000;
 
 /** How long a node may take to say that it is alive, in milliseconds. */
@@ -102,7 +102,7 @@ type MakeLeases = (events: LeaseEvents) => Leases;
 
 class NatsReach implements Reach, Carrier, LockHolder {
   readonly carrier = this;
-  /** Long lines have much under way. */
+  /** Links between machines have high latency, so more data is in flight. */
   readonly receiveBufferSize = WIDE_WINDOW;
   readonly locks = this;
   readonly #network: string;

@@ -17,7 +17,7 @@ const RENEWALS = 6;
 const LOOKS = 6;
 
 /** How long a query waits for the followed keys before it asks the server again, in milliseconds. */
-const PATIENCE_MS = 2000;
+const CATCH_UP_TIMEOUT_MS = 2000;
 
 /** After how many rounds of renewals the bucket's replicas are checked. */
 const MAINTENANCE_ROUNDS = 10;
@@ -99,7 +99,7 @@ export class Leases {
   #isLooking = true;
   #stopFollowing: () => void = () => undefined;
   readonly #stopTicking: Cancel;
-  /** The newest round of renewals, while it is under way. */
+  /** The newest round of renewals, while it is in flight. */
   #renewal: Promise<void> | undefined;
   #recovery: Promise<unknown> | undefined;
   #ended = false;
@@ -187,7 +187,7 @@ export class Leases {
         continue;
       }
       if (messages === 0) break;
-      const isReached = await this.#revisions.reached(last, PATIENCE_MS);
+      const isReached = await this.#revisions.reached(last, CATCH_UP_TIMEOUT_MS);
       // A lease that was skipped meanwhile may have been renewed after `last`: ask again. So too after
       // a stall, which may have ended because the bucket was replaced.
       if (isReached && this.#revisions.skips === skips && !hasStalled) break;
@@ -260,7 +260,7 @@ export class Leases {
     for (const end of [...this.#questions]) end();
     this.#steadySince = undefined;
     this.#stopFollowing();
-    // What was under way went with the lost connection.
+    // What was in flight went with the lost connection.
     this.#renewal = undefined;
     this.#renew();
   }

@@ -3,7 +3,7 @@ import type { Host } from '../../../host/host.ts';
 import { randomUint32 } from '../../../host/random.ts';
 import type { OutgoingPacket, Packet } from './packet.ts';
 
-/** How many bytes may be under way before the other end has said how many. */
+/** How many bytes may be in flight before the other end has said how many. */
 const FIRST_WINDOW = 1024 * 1024;
 
 /**
@@ -12,7 +12,7 @@ const FIRST_WINDOW = 1024 * 1024;
  */
 const SLOW_MS = 2000;
 
-/** What may be under way on the slowest line. */
+/** What may be in flight on the slowest line. */
 const LEAST_PACE = 64 * 1024;
 
 /** How long arrived frames may go unacknowledged, in milliseconds. */
@@ -29,7 +29,7 @@ export interface LinkOwner {
   deliver(channel: string, frame: ArrayBuffer): void;
   /** The other end has forgotten the link: what is kept will never arrive. */
   broken(): void;
-  /** How many bytes the other end may have under way. */
+  /** How many bytes the other end may have in flight. */
   window(): number;
 }
 
@@ -40,7 +40,7 @@ interface Kept {
   readonly buffer: ArrayBuffer;
   /** Whether it might have been lost instead. */
   readonly isOffered: boolean;
-  /** Its size in bytes while it is under way, and since when it is. */
+  /** Its size in bytes while it is in flight, and since when it is. */
   size: number;
   sentAt: number;
 }
@@ -57,7 +57,7 @@ export class Link {
 
   readonly #out: number;
   readonly #kept: Kept[] = [];
-  /** The number of the first kept frame, and how many of the kept are under way. */
+  /** The number of the first kept frame, and how many of the kept are in flight. */
   #acknowledged = 0;
   #sent = 0;
   #bytesUnderWay = 0;
@@ -101,10 +101,10 @@ export class Link {
     return this.#out;
   }
 
-  /** Sends a frame that may be lost: it is, when too much is under way already. */
+  /** Sends a frame that may be lost: it is, when too much is in flight already. */
   offer(channel: string, buffer: ArrayBuffer): void {
     if (this.#bytesUnderWay >= Math.min(this.#window, FIRST_WINDOW)) return;
-    // On a slow line little is under way, and the rest waits here.
+    // On a slow line little is in flight, and the rest waits here.
     if (this.#bytesOffered >= this.#pace) return;
     this.#bytesOffered += buffer.byteLength;
     this.#keep({ channel, buffer, isOffered: true });
@@ -220,7 +220,7 @@ export class Link {
       this.#pace = Math.min(this.#pace, Math.max(this.#window, FIRST_WINDOW));
     } else if (number > this.#paced) {
       this.#pace = Math.max(LEAST_PACE, Math.min(this.#pace, this.#bytesUnderWay) / 2);
-      // What is under way already tells nothing of the new pace.
+      // What is in flight already tells nothing of the new pace.
       this.#paced = this.#acknowledged + this.#sent;
     }
   }

@@ -3,7 +3,7 @@ import type { Host } from '../../../host/host.ts';
 import { Link } from './link.ts';
 import { decodePacket, encodePacket, type OutgoingPacket } from './packet.ts';
 
-/** The most bytes that all others together may have under way to this node, and one of them. */
+/** The most bytes that all others together may have in flight to this node, and one of them. */
 const ALL_WINDOWS = 32 * 1024 * 1024;
 const MOST_WINDOW = 16 * 1024 * 1024;
 const LEAST_WINDOW = 256 * 1024;
@@ -84,7 +84,7 @@ export class Links {
     for (const link of this.#links.values()) link.ask();
   }
 
-  /** Gives up what is under way between this node and another one. */
+  /** Gives up what is in flight between this node and another one. */
   break(node: string): void {
     if (this.forget(node)) this.#owner.broken(node);
   }

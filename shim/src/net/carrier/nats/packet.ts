@@ -44,7 +44,7 @@ type Control = Numbered &
   (
     | {
         readonly type: 'ack';
-        /** How many bytes may be under way. */
+        /** How many bytes may be in flight. */
         readonly window: number;
         readonly again: boolean;
         readonly over: boolean;
