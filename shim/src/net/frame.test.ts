@@ -219,20 +219,25 @@ suite('Frames', () => {
   });
 
   test('are those of the worked example in docs/internals/wire-format.md', () => {
-    const client = '8f1c0d5a7e2b4960b3d4c5e6f7081920';
-    const server = '2b7e151628aed2a6abf7158809cf4f3c';
-    const channel = 'c0ffee00112233445566778899aabbcc';
+    const client = '823d8950c4c2aac71d9b79ddd8d92d7d';
+    const server = '4c9e6756918e95ada56fa9f262309f62';
+    const token = '502a7c8d92dec32ca15f55ab9778caea';
+    const window = 1024 * 1024;
     const route = {
       node: client,
-      source: at('10.0.0.2', 40000),
+      source: at('10.0.0.2', 46474),
       destination: at('10.0.0.1', 7000),
     };
+    const answer = dataFrame('server', 0, 5, BUNDLE_HEADER);
+    answer.payload.set(new TextEncoder().encode('HELLO'));
+    beginBundle(answer.frame, bytesOfId(token), 0);
     const sent = [
-      encodeSyn(route, channel, 262144),
-      encodeAccept(server, 262144),
+      encodeSyn(route, token, window),
+      encodeAccept(server, window),
       data(0, 'hello'),
+      answer.frame,
       encodeFin('client', 5),
-      encodeAck('server', 5, 262144, true),
+      encodeAck('client', 5, window, true),
     ];
     const page = join(import.meta.dirname, '../../../docs/internals/wire-format.md');
     const text = readFileSync(page, 'utf8').split('\n## Example\n')[1] ?? '';
