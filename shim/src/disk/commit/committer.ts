@@ -66,7 +66,8 @@ interface Waiting {
 
 /**
  * Keeps what is dirty, and writes it back: one transaction per commit, each a consistent cut of the
- * whole disk. One is in flight at a time, or two while large files are written. It also checkpoints the journal, in steps that ride on commits.
+ * whole disk. One is in flight at a time, or two while large files are written. It also checkpoints the
+ * journal, in steps that are part of commits. docs/internals/disks.md follows an fsync through it.
  *
  * Every commit adds its journal records at the next sequence number. If an owner that mounted the
  * disk later has taken that number, the transaction aborts as a whole: a stale owner changes nothing.

@@ -15,8 +15,9 @@ const YOUNG_FILE_BLOCKS = 2;
 const BULK_COMMIT_PAGES = 64;
 
 /**
- * Databases extend their files with zeros, and soon overwrite them. Such blocks are stored without their
- * data, but only in proportion to other data, so that writing zeros can still fill a disk.
+ * Databases extend their files with zeros, and soon overwrite them, so such blocks are stored without
+ * their data. But a program that writes only zeros must still be able to fill a disk. Zeros are therefore
+ * left out only against a credit: storing 1 MiB of other data earns 2 MiB, and at most 64 MiB are saved up.
  */
 const ZEROS_PER_BYTE = 2;
 const MAX_ZERO_CREDIT = 64 << 20;
@@ -151,7 +152,12 @@ export class DataWriter {
     }
   }
 
-  /** All pages of the extent that these belong to, if it can be written and is worth it. */
+  /**
+   * All pages of the extent that these belong to, or undefined if they are to be written as separate
+   * blocks. Suppose that a commit has to write 20 of an extent's 32 blocks. One value is then cheaper
+   * than 20, although it repeats the other 12. With fewer than half of the blocks, too much would be
+   * repeated. The other blocks must be in memory, because a cut cannot wait for a read.
+   */
   #pagesOfExtent(pages: readonly Page[]): readonly [Page, ...Page[]] | undefined {
     const { extentBlocks, blockSize } = this.#codec;
     const [some] = pages;

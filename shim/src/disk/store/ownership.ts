@@ -7,7 +7,7 @@ export const OWNER_WAIT_MS = 5000;
 /** How {@link Ownership} is taken. */
 export interface OwnershipOptions {
   /**
-   * Milliseconds to wait for another owner to end; 5,000 unless told. Chromium takes 2,000 to end a busy
+   * Milliseconds to wait for another owner to end; 5,000 by default. Chromium takes 2,000 to end a busy
    * worker, and a busy machine longer.
    */
   readonly waitMs?: number | undefined;

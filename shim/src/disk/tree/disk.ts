@@ -28,12 +28,12 @@ export interface DiskOptions {
   readonly skipDamage?: boolean;
   /** Ends the wait for another owner. */
   readonly signal?: AbortSignal | undefined;
-  /** What an fsync promises; `strict` unless told. */
+  /** What an fsync promises; `strict` by default. */
   readonly durability?: Durability | undefined;
   /** The most bytes of file data to keep in memory; 256 MiB by default. */
   readonly cacheSize?: number | undefined;
   /**
-   * Milliseconds after which changes are written back without an fsync; 80 unless told, `Infinity`
+   * Milliseconds after which changes are written back without an fsync; 80 by default, `Infinity`
    * for never.
    */
   readonly writeBackMs?: number | undefined;
@@ -42,7 +42,7 @@ export interface DiskOptions {
    * notes that {@link Disk.abandon} must write everything back.
    */
   readonly defersSyncs?: boolean | undefined;
-  /** Bytes of journal from which on it is checkpointed in the background; 1 MiB unless told. */
+  /** Bytes of journal from which on it is checkpointed in the background; 1 MiB by default. */
   readonly journalLimit?: number | undefined;
   /** Blocks in an extent, if the disk is new or migrated; 32 by default. */
   readonly extentBlocks?: number | undefined;
