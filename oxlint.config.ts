@@ -241,7 +241,7 @@ export default defineConfig({
             patterns: forbidden.map((name) => ({
               // wasi/ has a folder `server` of its own.
               group: [`../**/${name}/*`, `../**/${name}/**`],
-              message: `${layer}/ must not import ${name}/ (see docs/internals/architecture.md).`,
+              message: `${layer}/ must not import ${name}/ (see docs/internals/structure.md).`,
             })),
           },
         ],

@@ -1,7 +1,7 @@
 /** The rules that make the runtime take time, tasks and randomness from its `Host`, and share no state. */
 import type { OxlintOverride } from 'oxlint';
 
-const SEE = 'see "The host" in docs/internals/architecture.md';
+const SEE = 'see "The host" in docs/internals/structure.md';
 
 /** The files to which the rules do not apply. */
 const realWorld = [

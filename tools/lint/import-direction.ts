@@ -3,7 +3,7 @@ import { dirname, matchesGlob, relative, resolve } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 
 const root = resolve(import.meta.dirname, '../..');
-const SEE = 'see "Imports" in docs/internals/architecture.md';
+const SEE = 'see "Imports" in docs/internals/structure.md';
 
 /** What each part may import beside its own files. `exports` stands for the entry points of the shim. */
 const allowed: Readonly<Record<string, readonly string[]>> = {
