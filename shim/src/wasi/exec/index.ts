@@ -1,7 +1,7 @@
 /**
  * The layer for `exec` of a WASI command that backtab's compiler has not linked. The command runs beside
  * the kernel, on streams and files that the system calls of a stand-in process implement.
- * docs/internals/processes.md describes it.
+ * docs/internals/process-reference.md describes it.
  */
 import { WitError } from '../../abi/errors.ts';
 import type { Host } from '../../host/host.ts';

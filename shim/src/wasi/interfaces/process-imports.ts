@@ -1,5 +1,5 @@
 /**
- * The core functions by which processes call their page (docs/internals/processes.md).
+ * The core functions by which processes call their page (docs/internals/process-reference.md).
  *
  * A process can be swapped out during any system call, and `cabi_realloc` may make some. So a call
  * waits in the kernel, allocates for its result, and only then writes to the process's memory.
