@@ -5,6 +5,10 @@
  * A seed may repeat a fault, to hit all copies of a broadcast, or follow it with another, to reach
  * recovery code. The second is often a crash, because much damage shows only after a restart. Most
  * bugs need a fault that exceeds a timeout, so durations follow the pilot's timers.
+ *
+ * No fixed rate of faults would suit both a program with ten writes and one with a million, which is why
+ * the plan follows the counts. After a change of the plan, check that `make test SUITE=sim LONG=1` still
+ * finds the planted bugs (docs/internals/simulation-proof.md).
  */
 import type { FaultFamily } from './fault-families.ts';
 import { CHANGE_OF_PEER, planStorm } from './fault-storm.ts';
