@@ -3,4 +3,9 @@ import { prints, type Steps } from './common.ts';
 
 export const internals: Steps = {
   'docs/internals/contributing.md': { 'build/native/raft-core': prints(/PASSED +\] [1-9]/) },
+  'docs/internals/disks.md': { './backtab cc': prints(/write\("10001\\n", 48894\) = 6/) },
+  'docs/internals/simulator.md': {
+    './backtab cc': prints(/not linearizable[^]*undoes rename \/count\.new to \/count/),
+    './backtab sim counter.seed-1.json': prints(/^seed 1 failed .* 1 fault, hash/m),
+  },
 };
