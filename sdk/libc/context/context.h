@@ -1,4 +1,5 @@
-// What a ucontext_t holds in place of registers. docs/internals/processes.md describes the design.
+// What a ucontext_t holds in place of registers. docs/internals/process-reference.md describes the
+// design.
 #include <features.h>
 #include <signal.h>
 #include <stdint.h>

@@ -100,8 +100,8 @@ static int Abandon(size_t chunk_size, size_t *budget) {
   return dlmalloc(chunk_size - CHUNK_OVERHEAD) != NULL;
 }
 
-// For a child that shares its addresses with other processes (docs/internals/processes.md). It then
-// allocates from new pages, which a switch never copies.
+// For a child that shares its addresses with other processes (docs/internals/process-reference.md).
+// It then allocates from new pages, which a switch never copies.
 hidden void __malloc_abandon_free_chunks(void) {
   size_t budget = (4 << 20) - AbandonCache();
   for (bindex_t bin = NTREEBINS; bin-- > 0;) {

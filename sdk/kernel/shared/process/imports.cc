@@ -1,4 +1,4 @@
-// What the host needs to serve a program's own imports (docs/internals/processes.md).
+// What the host needs to serve a program's own imports (docs/internals/process-reference.md).
 // shim/src/wasi/interfaces/process-imports.ts is the other end. It calls the exports on a thread
 // that is in its program.
 
