@@ -37,29 +37,48 @@ test('strict stops before migrate, with the words that correct it, and an idle c
   assert.match(await run(`${tool} ${fix} -- true`), UNUSED);
 });
 
-test('strict stops node:test before a hook or a connection can use what a set-up module has loaded', async (t) => {
+test('strict stops node:test before it loads a test file, if a set-up module has loaded another server', async (t) => {
   const late = `${TEST} --import ./setup.mjs`;
   const { run } = shellIn(t, project.directory, {
     'env/.env': 'QUEUE_HOST=127.0.0.1\nQUEUE_PORT=6379',
-    'setup.mjs': `await 0; process.loadEnvFile('env/.env');`,
+    'setup.mjs': `import './other.cjs'; await 0; process.loadEnvFile('env/.env');`,
+    'other.cjs': '',
     'servers.mjs': servers(`strict: true, variables: JSON.parse(process.env.VARIABLES ?? '{}')`),
+    'setup.cjs': `require('./servers.mjs'); process.loadEnvFile('env/.env');`,
     'hook.test.mjs': `import { after, before, test } from 'node:test';
       for (const add of [before, test, after]) add(() => console.log('RAN'));`,
-    'connect.test.mjs': `import { connect } from 'node:net';
-      connect(new URL(process.env.REDIS_URL).port, '127.0.0.1').unref(); console.log('RAN');`,
+    'script.test.cjs': `console.log('RAN');`,
   });
-  const printed = await run(late, 1);
-  assert.equal(
-    count(printed, /backtab: redis: .* through QUEUE_HOST, QUEUE_PORT; replace/),
-    2,
-    printed,
-  );
-  assert.doesNotMatch(printed, /RAN/);
+  for (const [command, files] of [
+    [late, 2],
+    [`${late} --test-isolation=none`, 1],
+    ['node --require ./setup.cjs script.test.cjs', 1],
+  ] as const) {
+    const printed = await run(command, 1);
+    const message = /backtab: redis: .* through QUEUE_HOST, QUEUE_PORT; replace/;
+    assert.equal(count(printed, message), files, printed);
+    assert.doesNotMatch(printed, /RAN/);
+  }
   for (const variables of [{ QUEUE_PORT: '{port}' }, { QUEUE_HOST: false, QUEUE_PORT: false }])
     assert.match(
       await run(`VARIABLES='${JSON.stringify(variables)}' ${late} hook.test.mjs`),
       /RAN/,
     );
+});
+
+test('strict leaves the variables of a test file of node:test alone', async (t) => {
+  const text = `import './servers.mjs'; import './other.cjs'; import { before, describe, test } from 'node:test';
+    process.env.REDIS_URL = 'redis://own.invalid:1';
+    describe('a parser', () => {
+      before(() => void (process.env.JOBS = 'redis://own.invalid:2'));
+      test('parses', () => import('./late.mjs'));
+    });`;
+  const { run } = shellIn(t, project.directory, {
+    ...{ 'a.test.mjs': text, 'b.test.mjs': text, 'other.cjs': '', 'late.mjs': '' },
+    'servers.mjs': servers('strict: true'),
+  });
+  for (const command of [TEST, `${TEST} --test-isolation=none`, 'node --test'])
+    assert.match(await run(command), /pass 2/);
 });
 
 test('node:test reports unused servers only after its last file', async (t) => {

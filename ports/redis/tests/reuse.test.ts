@@ -72,6 +72,24 @@ test('test files that each call forNodeTest share one migration, until one of th
   assert.equal(await run(`echo >> b.test.mjs; ${command}`), '2\n');
 });
 
+test('the data of a function that generates its import is kept once that text has stayed the same', async (t) => {
+  const { run } = shellIn(t, project.directory, {
+    n: '1',
+    'servers.mjs': `import { execSync } from 'node:child_process'; import { forNodeTest } from 'backtab/test';
+      forNodeTest({ redis: { reuse: true, watch: 'n', async migrate() {
+        execSync('echo "export default 1" > client.mjs');
+        await import('./client.mjs');
+        execSync('${MIGRATE}');
+      } } });`,
+    'a.test.mjs': '',
+  });
+  const command = 'node --import ./servers.mjs a.test.mjs && wc -l < migrations.log';
+  assert.match(await run(command), /not kept, because a module has changed[^]*^1$/m);
+  assert.match(await run(command), /^2$/m);
+  assert.match(await run(command), /reused the data[^]*^2$/m);
+  assert.match(await run(`rm client.mjs; ${command}`), /^3$/m);
+});
+
 test('data is not kept if migrate also writes to a server without reuse', async (t) => {
   const { run } = shellIn(t, project.directory, {
     n: '1',

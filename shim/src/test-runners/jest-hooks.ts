@@ -1,5 +1,6 @@
 /** The first of `setupFilesAfterEnv` that `forJest` adds. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from '@jest/globals';
+import { SetUpCheck } from './set-up-check.ts';
 import { currentFile, RESET_TIMEOUT_MS } from './test-file.ts';
 
 /** What is used of a test or a `describe` block of jest-circus. */
@@ -13,6 +14,7 @@ interface Entry {
 
 // Without servers this throws, so that none of the file's own hooks runs.
 const file = currentFile();
+SetUpCheck.current()?.beginHooks(beforeAll);
 
 /** No public interface has a file's tests and hooks. Only warnings depend on them. */
 const stateKey = Object.getOwnPropertySymbols(globalThis).find(

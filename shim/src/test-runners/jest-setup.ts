@@ -1,6 +1,7 @@
 /** The first of `setupFiles` that `forJest` adds. Jest awaits what such a file exports. */
 import { Connection } from './connection.ts';
 import { isGuardOff, REPLACED } from './guard/guard.ts';
+import { SetUpCheck } from './set-up-check.ts';
 import { CONFIGURATION_KEY, OWNER_VARIABLE, TestFile, withOwner } from './test-file.ts';
 
 export default async function setUp(): Promise<void> {
@@ -17,5 +18,6 @@ export default async function setUp(): Promise<void> {
     );
   const owner = Number(process.env[OWNER_VARIABLE] ?? process.pid);
   const connection = await Connection.open(withOwner(json, owner));
-  new TestFile(await connection.lease(), connection);
+  const file = new TestFile(await connection.lease(), connection);
+  SetUpCheck.begin(file.lease);
 }

@@ -1,4 +1,4 @@
-import { createHook } from 'node:async_hooks';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import {
   MessageChannel,
   receiveMessageOnPort,
@@ -74,10 +74,9 @@ export function forNodeTest(servers: TestServers): void {
   // Unlike in the other runners, the user's modules may have run with the user's own variables.
   checkOpenSockets();
   const { after, beforeEach, afterEach } = process.getBuiltinModule('node:test');
-  const endSetUp = watchSetUp(lease);
+  if (lease.targets.some(({ strict }) => strict)) afterPreloads(() => exitAtStrays(lease));
   const endings = new WeakMap<AbortSignal, () => Promise<void>>();
   beforeEach(async ({ signal, fullName }) => {
-    endSetUp();
     if (signal.aborted) return;
     let ending: Promise<void> | undefined;
     const end = (): Promise<void> => (ending ??= file.endTest(fullName));
@@ -101,32 +100,28 @@ export function forNodeTest(servers: TestServers): void {
   });
 }
 
-/**
- * The second check of `strict`. node:test does not say when its set-up modules have run, so this checks before each
- * hook and connection, until the result is called for the first test. It exits, since `after` hooks run despite an error.
- */
-function watchSetUp(lease: Lease): () => void {
-  if (!lease.targets.some(({ strict }) => strict)) return () => undefined;
-  let isWatching = true;
-  const check = (): void => {
-    try {
-      if (isWatching) refuseLateStrays(lease, process.env);
-    } catch (error) {
-      isWatching = false;
-      print(messageOf(error));
-      exitNow(1);
-    }
+/** The second check of `strict`. It exits, since `after` hooks run despite an error. */
+function exitAtStrays(lease: Lease): void {
+  try {
+    refuseLateStrays(lease, process.env);
+  } catch (error) {
+    print(messageOf(error));
+    exitNow(1);
+  }
+}
+
+/** Calls `work` between the modules of `--import` or `--require` and the test file, unless that is loading already. */
+function afterPreloads(work: () => void): void {
+  const channels = ['tracing:module.import:start', 'tracing:module.require:start'];
+  const listener = (message: unknown): void => {
+    // cast: an import has the first two, and a `require` the last two.
+    const { url, parentURL, id, parentFilename } = message as Record<string, string | undefined>;
+    const isEntry = url?.startsWith('file:') ?? id === process.argv[1];
+    if (!isEntry || (parentURL ?? parentFilename) !== undefined) return;
+    for (const channel of channels) unsubscribe(channel, listener);
+    work();
   };
-  const hook = createHook({
-    init(_, type) {
-      if (type === 'Test' || type === 'TCPWRAP') check();
-    },
-  }).enable();
-  return () => {
-    check();
-    isWatching = false;
-    hook.disable();
-  };
+  for (const channel of channels) subscribe(channel, listener);
 }
 
 /** Node's options without those that run tests, watch files or open a debugger, and without their values. */

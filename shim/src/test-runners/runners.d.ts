@@ -16,6 +16,7 @@ declare module 'vitest' {
       }
     | undefined;
   export function inject(key: string): string;
+  export function beforeAll(hook: () => void): void;
   export function beforeEach(
     hook: (context: TestContext) => Promise<void>,
     timeoutMs: number,

@@ -1,10 +1,13 @@
 /** The set-up file that `forVitest` adds. */
 import * as vitest from 'vitest';
 import { Connection } from './connection.ts';
+import { SetUpCheck } from './set-up-check.ts';
 import { CONFIGURATION_KEY, RESET_TIMEOUT_MS, TestFile } from './test-file.ts';
 
 const connection = await Connection.open(vitest.inject(CONFIGURATION_KEY));
 const file = new TestFile(await connection.lease(), connection);
+SetUpCheck.begin(file.lease);
+SetUpCheck.current()?.beginHooks(vitest.beforeAll);
 
 if (vitest.TestRunner === undefined) {
   // Vitest reads the names of fixtures from this pattern.

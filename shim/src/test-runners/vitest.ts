@@ -54,6 +54,7 @@ interface Context {
       readonly root: string;
       readonly watch: boolean;
       readonly workspace?: unknown;
+      readonly sequence: { setupFiles: string };
       globalSetup: string[];
       forceRerunTriggers: string[];
     };
@@ -113,7 +114,8 @@ export function forVitest(servers: TestServers): VitestPlugin {
     // The user's own set-up files may import the application, which reads the variables.
     addSetupFile(project, 'vitest-setup.mts');
     if (mayHave(plans, 'strict')) addSetupFile(project, 'strict-setup.mts', 'last');
-    config.sequence.setupFiles = 'list';
+    // Older versions take this from the root.
+    for (const { sequence } of [config, vitest.config]) sequence.setupFiles = 'list';
     if (!isWatching) return;
     const watched = plans.flatMap(({ inputs, watch = [] }) => [...inputs, ...watch]);
     vitest.vite.watcher.add(watched);

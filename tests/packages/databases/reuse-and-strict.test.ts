@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, suite, test, type TestContext } from 'node:test';
 import example from '../../../examples/databases/package.json' with { type: 'json' };
 import { tarballOf } from '../../../release/servers/packed.ts';
+import { until } from '../../support/until.ts';
 import { Project } from '../npm/project.ts';
 import { count, shellIn } from './shell.ts';
 
@@ -24,11 +25,11 @@ const reads = (label: string, head = ''): string => `${head}
 const TESTS = { 'a.test.js': reads('a'), 'b.test.js': reads('b') };
 
 function prepare(t: TestContext, { directory }: Project, files: Files) {
-  const { cwd, run } = shellIn(t, directory, { ...TESTS, ...files });
+  const { cwd, run, start, nothingIsLeft } = shellIn(t, directory, { ...TESTS, ...files });
   const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
   const lines = (name: string): string => read(name).trim().split('\n').sort().join(' ');
   return {
-    run,
+    ...{ run, start, nothingIsLeft },
     edit: (name: string, old: string, text: string): void =>
       writeFileSync(join(cwd, name), read(name).replace(old, text)),
     /** Checks the values that the tests have seen, and those that were migrated for them. */
@@ -51,6 +52,50 @@ function withPackages(title: string, packages: string[], define: (project: Proje
   });
 }
 
+/** Its function stores a constant, and the export of a module that no bundler sees. Its command stores a variable. */
+const WATCHED = `import { execSync } from 'node:child_process'; import { pathToFileURL } from 'node:url';
+  const [constant, SET] = ['c1', 'redis-cli -u $REDIS_URL SET value '];
+  process.env.SEED = 's1';
+  const ofModule = async () => void execSync(SET + constant + (await import(pathToFileURL('value.mjs').href)).default);
+  const ofVariable = SET + '$SEED';
+  const servers = { redis: { reuse: true, watch: 'package.json', migrate: ofModule } };`;
+
+/** @param configuration - The name of a file, and the end of its text, which follows {@link WATCHED}. */
+function checkWatchMode(
+  project: Project,
+  [name, end]: readonly [string, string],
+  command: string,
+  { head = '', idle = '' },
+): void {
+  test('in watch mode, an edit of the configuration or of an import migrates again', async (t) => {
+    const { start, edit, nothingIsLeft } = prepare(t, project, {
+      [name]: WATCHED + end,
+      'value.mjs': `export default 'm1';`,
+      'a.test.js': `${head} test('reads', async () =>
+        console.log('saw', await require('backtab/test').server().command('GET', 'value')));`,
+    });
+    const watching = start(`${command} a.test.js`);
+    const sees = async (value: string): Promise<void> => {
+      const pattern = new RegExp(`saw (\\w+)[^]*${idle}`);
+      await until(() => t.signal.aborted || pattern.test(watching.printed));
+      assert.equal(pattern.exec(watching.printed)?.[1], value, watching.printed);
+      watching.printed = '';
+    };
+    await sees('c1m1');
+    edit('value.mjs', 'm1', 'm2');
+    edit('a.test.js', 'reads', 'reads again');
+    await sees('c1m2');
+    edit(name, 'c1', 'c2');
+    await sees('c2m2');
+    edit(name, 'migrate: ofModule', 'migrate: ofVariable');
+    await sees('s1');
+    edit(name, 's1', 's2');
+    await sees('s2');
+    watching.kill();
+    await nothingIsLeft();
+  });
+}
+
 const STRICT = `{ redis: { strict: true, variables: JSON.parse(process.env.VARIABLES ?? '{}') } }`;
 
 /** @param configuration - It has {@link STRICT}, and the set-up file `setup.js`. */
@@ -67,6 +112,24 @@ function checkStrict(project: Project, configuration: Files, command: string): v
     assert.doesNotMatch(printed, /LOADED/);
     for (const value of ['"{url}"', 'false'])
       assert.match(await run(`VARIABLES='{"JOBS":${value}}' ${command}`), /LOADED/);
+  });
+}
+
+/** Takes the same as {@link checkStrict}. */
+function checkStrictHooks(project: Project, configuration: Files, command: string): void {
+  test("strict judges a set-up file's beforeAll, and nothing that a test file sets or leaves", async (t) => {
+    const text = (name: string): string => `process.env.${name}_TOP = 'redis://own.invalid:1';
+      beforeAll(() => void (process.env.${name}_HOOK = 'redis://own.invalid:1'));
+      test('a', () => console.log('R' + 'AN'));`;
+    const { run } = prepare(t, project, {
+      ...configuration,
+      'setup.js': `beforeAll(async () => { await 0; process.env.JOBS = process.env.LATE ? 'redis://own.invalid:1' : ''; });`,
+      ...{ 'a.test.js': text('A'), 'b.test.js': text('B') },
+    });
+    assert.match(await run(command), /RAN/);
+    const printed = await run(`LATE=1 ${command}`, 1);
+    assert.match(printed, /another server through JOBS; replace/);
+    assert.doesNotMatch(printed, /RAN/);
   });
 }
 
@@ -135,10 +198,38 @@ for (const version of ['3.1.0', example.devDependencies.vitest]) {
 
     const strict = `import { forVitest } from 'backtab/test';
       export default { plugins: [forVitest(${STRICT})], test: { setupFiles: './setup.js' } };`;
-    checkStrict(
+    for (const check of [checkStrict, checkStrictHooks])
+      check(
+        project,
+        { 'vitest.config.mjs': strict },
+        `${VITEST} --no-isolate --no-file-parallelism`,
+      );
+
+    test("projects with their own configuration files get their own data, also with a root's parallel set-up", async (t) => {
+      const own = (file: string): string => `${HEAD}
+        const { redis } = servers('${file}1');
+        export default { plugins: [forVitest({ redis: { ...redis, strict: true } })],
+          test: { name: '${file}', globals: true, include: ['${file}.test.js'], setupFiles: './setup.js' } };`;
+      const list = `['vitest.config.a.mjs', 'vitest.config.b.mjs']`;
+      const member = version < '4' ? 'workspace' : 'projects';
+      const { expect, edit } = prepare(t, project, {
+        'vitest.config.mjs': `export default { test: { sequence: { setupFiles: 'parallel' }, ${member}: ${list} } };`,
+        ...{ 'vitest.config.a.mjs': own('a'), 'vitest.config.b.mjs': own('b') },
+        'setup.js': `require('backtab/test').server();`,
+      });
+      await expect(VITEST, 'a=a1 b=b1', 'a1 b1');
+      edit('vitest.config.b.mjs', `'b1'`, `'b2'`);
+      await expect(VITEST, 'a=a1 b=b2', 'b2');
+    });
+
+    checkWatchMode(
       project,
-      { 'vitest.config.mjs': strict },
-      `${VITEST} --no-isolate --no-file-parallelism`,
+      [
+        'vitest.config.mjs',
+        `import { forVitest } from 'backtab/test'; export default { plugins: [forVitest(servers)] };`,
+      ],
+      'vitest watch --globals',
+      { idle: 'for file changes' },
     );
   });
 }
@@ -186,10 +277,22 @@ for (const version of ['29.0.0', example.devDependencies.jest]) {
       'jest.config.json': '{ "preset": "./jest-preset.js", "setupFilesAfterEnv": ["./setup.js"] }',
     };
     checkStrict(project, strict, 'jest');
+    checkStrictHooks(project, strict, 'jest -i');
+    suite('setupFiles', () => {
+      const text = `${HEAD} module.exports = forJest(${STRICT}, { setupFiles: ['./setup.js'] });`;
+      checkStrict(project, { 'jest.config.cjs': text }, 'jest -i');
+    });
   });
 }
 
 withPackages('node:test', [], (project) => {
+  checkWatchMode(
+    project,
+    ['servers.mjs', `import { forNodeTest } from 'backtab/test'; forNodeTest(servers);`],
+    'node --test --watch --test-reporter=spec --import ./servers.mjs',
+    { head: `const { test } = require('node:test');`, idle: 'duration_ms' },
+  );
+
   test("a helper, its caller, an import and a variable each count, also for two servers' functions", async (t) => {
     const head = `const { test } = require('node:test');`;
     const { expect, edit } = prepare(t, project, {

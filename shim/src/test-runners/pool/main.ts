@@ -109,7 +109,9 @@ function endWithOwner(): void {
     env: {},
   });
   setInterval(() => {
-    if (connections === 0 && performance.now() - lastUseMs > IDLE_MS) watchdog.postMessage('idle');
+    if (connections > 0) return;
+    const limitMs = pool?.isReplaced() ? IDLE_CHECK_MS : IDLE_MS;
+    if (performance.now() - lastUseMs > limitMs) watchdog.postMessage('idle');
   }, IDLE_CHECK_MS);
 }
 

@@ -10,8 +10,8 @@ import type { Target } from '../variables/variables.ts';
 import { targetOf } from './environment.ts';
 import { fingerprintOf, projectFingerprint } from './fingerprint.ts';
 import { runMigrate } from './migrate-step.ts';
-import { digestOf } from './reuse-key.ts';
-import { Reuse, type Reach } from './reuse.ts';
+import { toolFiles } from './reuse-key.ts';
+import { areCurrent, Reuse, type Modules, type Reach } from './reuse.ts';
 import { Source } from './source.ts';
 import { optionsOfCopy, Template, type Start } from './template.ts';
 
@@ -23,6 +23,8 @@ interface Attempt {
   readonly fingerprint: string;
   /** Whether files changed while it ran. */
   readonly sawChange: boolean;
+  /** Only in watch mode, with the option `reuse`. */
+  readonly modules: Modules | undefined;
   readonly templates: Promise<Template[]>;
 }
 
@@ -35,14 +37,9 @@ export class Migrations {
 
   /** @param directory - The pool's own. */
   constructor(configuration: Configuration, directory: string, check: Check) {
+    this.#configuration = configuration;
     this.#directory = directory;
     this.#check = check;
-    const { caller } = configuration;
-    // In watch mode the pool outlives an edit of these files, but keeps the variables that they had set before.
-    this.#configuration = {
-      ...configuration,
-      caller: caller && { ...caller, name: caller.name + digestOf(caller.files) },
-    };
   }
 
   /** Resolves to a template for each server. */
@@ -57,31 +54,44 @@ export class Migrations {
   async #renew(last: Attempt | undefined): Promise<Attempt> {
     const { isWatching, root, servers } = this.#configuration;
     const paths = servers.flatMap(({ inputs, watch }) => [inputs, (isWatching && watch) || []]);
+    if (isWatching && servers.some(({ migrate, reuse }) => migrate && reuse))
+      paths.push(toolFiles(root));
     const named = fingerprintOf(paths.flat());
     const readsAny = isWatching && servers.some(({ migrate, watch }) => migrate && !watch);
     const fingerprint = (): string => named + (readsAny ? projectFingerprint(root) : '');
     const before = fingerprint();
     const old = await last?.templates.catch(() => undefined);
+    const isSame =
+      last?.fingerprint === before && (last.modules === undefined || areCurrent(last.modules));
     // The files of one run share a failure too. In watch mode, the user may have removed its cause elsewhere.
-    if ((old !== undefined || !isWatching) && last?.fingerprint === before) return last;
+    if ((old !== undefined || !isWatching) && isSame) return last;
     for (const template of old ?? []) template.retire();
-    const templates = newTemplates(this.#configuration, this.#directory, this.#check);
+    let modules: Modules | undefined;
+    const templates = newTemplates(this.#configuration, this.#directory, this.#check, (loaded) => {
+      if (isWatching) modules = loaded;
+    });
     await templates.catch(() => undefined);
     const after = fingerprint();
     // Once, that may be the user's edit. Twice in a row, the command itself writes into the project.
     return {
       fingerprint: last?.sawChange ? after : before,
-      sawChange: after !== before,
+      sawChange: after !== before || modules?.isSettled === false,
+      modules: modules && last?.sawChange ? { ...modules, isSettled: true } : modules,
       templates,
     };
   }
 }
 
-/** Starts servers, migrates them, and stops them again, as far as the option `reuse` has no data. */
+/**
+ * Starts servers, migrates them, and stops them again, as far as the option `reuse` has no data.
+ *
+ * @param noteModules - Gets those that the data depends on, if `reuse` knows them.
+ */
 export async function newTemplates(
   { root, servers: plans, caller }: Pick<Configuration, 'root' | 'servers' | 'caller'>,
   directory: string,
   check?: Check,
+  noteModules?: (modules: Modules | undefined) => void,
 ): Promise<Template[]> {
   limitServers();
   const planned = await Promise.all(
@@ -111,6 +121,7 @@ export async function newTemplates(
     // The rest then runs on their warm workers.
     await Promise.allSettled(started.map(({ server }) => server.stop()));
     await reuse.save(() => templates, reach);
+    noteModules?.(reuse.modules);
     return templates;
   } catch (error) {
     void Promise.allSettled(starting.map(async (each) => (await each).server.stop()));

@@ -3,6 +3,7 @@ import { readSettings } from '../variables/settings.ts';
 import { asObject, reportStrays } from '../variables/strays.ts';
 import { unusedWarning } from '../variables/unused.ts';
 import type { Target } from '../variables/variables.ts';
+import { contentsOf } from '../caller.ts';
 import type { Configuration } from '../configuration.ts';
 import type { Lease } from '../protocol.ts';
 import { variablesFor } from './environment.ts';
@@ -136,6 +137,12 @@ export class Pool {
     const used = await this.used();
     const settings = readSettings(process.env, this.#configuration.root);
     return unusedWarning(this.#targets, (name) => used.has(name), settings);
+  }
+
+  /** Whether an edit in watch mode has given the runner another configuration, and so another pool. */
+  isReplaced(): boolean {
+    const { isWatching, caller } = this.#configuration;
+    return isWatching && caller !== undefined && contentsOf(caller.files) !== caller.contents;
   }
 
   #check(targets: readonly Target[]): void {

@@ -19,7 +19,7 @@ function put(path: string, text = 'x'): void {
 
 const options = { init: [pathToFileURL(join(root, 'sql'))] };
 
-function keyOf(changes: Partial<ServerPlan> = {}, caller?: Caller): string {
+function keyOf(changes: Partial<ServerPlan> = {}, caller?: Omit<Caller, 'contents'>): string {
   const watch = [join(root, 'tool')];
   const plan: ServerPlan = {
     name: 'postgres-18',
@@ -30,7 +30,8 @@ function keyOf(changes: Partial<ServerPlan> = {}, caller?: Caller): string {
     watch,
     ...changes,
   };
-  return reuseKey([{ plan, file: join(root, 'package/node.js') }], root, caller);
+  const all = [{ plan, file: join(root, 'package/node.js') }];
+  return reuseKey(all, root, caller && { ...caller, contents: '' });
 }
 
 for (const path of ['../.git/HEAD', 'sql/1.sql', 'package/node.js']) put(path);
@@ -72,24 +73,37 @@ test("the project, its files and a function's origin each change the key", () =>
   assert.equal(new Set(keys).size, keys.length);
 });
 
-test('a variable changes the key if the command, a watched file or a calling file names it', () => {
-  put('config.js', 'const { IN_CONFIG, JEST_WORKER_ID, PGPORT } = process.env;');
-  put('tool/run.py', 'os.environ["IN_WATCHED"]');
-  const key = () =>
-    keyOf({ migrate: 'a $IN_COMMAND' }, { name: '', files: [join(root, 'config.js')] });
-  const changing = [
-    'IN_COMMAND',
-    'IN_WATCHED',
-    'IN_CONFIG',
-    'UNNAMED',
-    'JEST_WORKER_ID',
-    'PGPORT',
-  ].filter((name) => {
+/** Those of the variables whose value changes the key. */
+function counted(names: readonly string[], changes: Partial<ServerPlan>): string[] {
+  const key = () => keyOf(changes, { name: '', files: [join(root, 'config.js')] });
+  return names.filter((name) => {
     const before = key();
-    process.env[name] = '1';
+    process.env[name] = crypto.randomUUID();
     return key() !== before;
   });
-  assert.deepEqual(changing, ['IN_COMMAND', 'IN_WATCHED', 'IN_CONFIG']);
+}
+
+test('with migrate, a variable counts if an input names it or tools read it, and with SQL alone none does', () => {
+  put('config.js', 'const { IN_CONFIG, USER_POOL_ID, JEST_WORKER_ID, PGPORT } = process.env;');
+  put('tool/run.py', 'os.environ["IN_WATCHED"]');
+  put('package.json', '{ "scripts": { "migrate": "tool $IN_SCRIPT" } }');
+  put('.env', 'SEED=$IN_DOTENV');
+  const inputs = [
+    ...['IN_COMMAND', 'IN_WATCHED', 'IN_CONFIG', 'IN_SCRIPT', 'IN_DOTENV', 'USER_POOL_ID'],
+    ...['NODE_ENV', 'RAILS_ENV', 'TZ', 'PGOPTIONS', 'MYSQL_DATABASE', 'VALKEY_DB'],
+  ];
+  const all = [...inputs, 'UNNAMED', 'JEST_WORKER_ID', 'PGPORT', 'GITHUB_ENV'];
+  assert.deepEqual(counted(all, { migrate: 'a $IN_COMMAND' }), inputs);
+  assert.deepEqual(counted(all, {}), []);
+});
+
+test('a file of variables changes the key only with migrate', () => {
+  for (const path of ['.env', '../.env.test', 'prisma/.env']) {
+    const [withTool, withSql] = [keyOf({ migrate: 'a' }), keyOf()];
+    put(path, 'SEED=2');
+    assert.notEqual(keyOf({ migrate: 'a' }), withTool);
+    assert.equal(keyOf(), withSql);
+  }
 });
 
 test('tests, caches and the same contents do not', () => {

@@ -3,10 +3,12 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isForeign } from '../../common/package-name.ts';
 import { version } from '../../common/version.ts';
-import { filesAbove, type Caller } from '../caller.ts';
+import { contentsOf, filesAbove, type Caller } from '../caller.ts';
 import type { ServerPlan } from '../configuration.ts';
 import { families } from '../variables/families.ts';
+import { settingsFiles } from '../variables/settings.ts';
 import { fingerprintOf, forEachFile } from './fingerprint.ts';
 
 /** A server, and the path of its package's module. */
@@ -29,7 +31,10 @@ const READS_FILE = /\\(ir?|include\w*|copy|lo_import)\s|^[ \t]*(source|\\\.)[ \t
 const pathKeys = ['from', 'directory', 'archive'];
 
 /** The variables that differ between the runs or workers of one project. */
-const VOLATILE = /^(_|BACKTAB_.*|.*_(WORKER|POOL)_ID)$/;
+const VOLATILE = /^(_|BACKTAB_.*|(JEST|VITEST|NODE_TEST)_WORKER_ID|VITEST_POOL_ID)$/;
+
+/** The variables that tools read though no file of the project names them. `GITHUB_ENV` is a new path in each run. */
+const IMPLICIT = /^(TZ|(?!GITHUB_)(.*_)?ENV)$/;
 
 /** A migration gets the test server's address in these, whatever the user has set. */
 const addressNames = new Set(families.flatMap(({ variables }) => Object.keys(variables)));
@@ -49,7 +54,7 @@ export function reuseKey(all: readonly Keyed[], root: string, caller?: Caller): 
   if (caller?.files.length === 0)
     throw new NotReusable('the file that names the servers is not known; name them in a module');
   const hash = createHash('sha256').update(
-    JSON.stringify([version, root, caller?.name, digestOf(caller?.files ?? [])]),
+    JSON.stringify([version, root, caller, contentsOf(caller?.files ?? [])]),
   );
   const addFiles = (
     paths: readonly string[],
@@ -61,14 +66,25 @@ export function reuseKey(all: readonly Keyed[], root: string, caller?: Caller): 
       hash.update(`${path} ${bytes.length}\0`).update(bytes);
       check?.(path, bytes);
     });
+  const addVariables = (text: string): void =>
+    void hash.update(JSON.stringify(variablesNamedIn(text)));
+  const addScripts = (paths: readonly string[]): void =>
+    addFiles(paths, (_, bytes) => {
+      if (bytes.length <= MAX_SCRIPT_BYTES) addVariables(bytes.toString('latin1'));
+    });
   addFiles(filesAbove(root, LOCK_FILE));
+  // SQL files see no variable of this machine.
+  if (all.some(({ plan }) => plan.reuse && (plan.migrate !== undefined || isForeign(plan.name)))) {
+    addScripts([...(caller?.files ?? []), ...toolFiles(root)]);
+    addVariables(Object.keys(process.env).filter(isImplicit).sort().join());
+  }
   for (const { plan, file } of all) {
     const { name, migrate, variables, watch = [] } = plan;
     const { text, paths, remote } = describe(plan.options, root);
     // A function's origin says which call of which file has made it.
-    const named = typeof migrate === 'string' ? variablesNamedIn(migrate) : [];
-    hash.update(JSON.stringify([name, text, migrate, named, variables, plan.reuse]));
+    hash.update(JSON.stringify([name, text, migrate, variables, plan.reuse]));
     if (plan.reuse !== true) continue;
+    if (typeof migrate === 'string') addVariables(migrate);
     if (remote !== undefined)
       throw new NotReusable(`a change to ${remote} would go unnoticed; download it first`);
     // Programs are too large to be read for each run.
@@ -83,12 +99,20 @@ export function reuseKey(all: readonly Keyed[], root: string, caller?: Caller): 
     if (reader !== undefined && watch.length === 0)
       throw new NotReusable(`${reader} reads other files; name them in the option watch`);
     // Sqitch keeps the order of its scripts outside their folder.
-    addFiles([...watch, ...paths.map((path) => join(path, '../sqitch.plan'))], (_, bytes) => {
-      if (migrate !== undefined && bytes.length <= MAX_SCRIPT_BYTES)
-        hash.update(JSON.stringify(variablesNamedIn(bytes.toString('latin1'))));
-    });
+    const others = [...watch, ...paths.map((path) => join(path, '../sqitch.plan'))];
+    (migrate === undefined ? addFiles : addScripts)(others);
   }
   return hash.digest('hex');
+}
+
+/** The files from which any command may take its scripts and variables. */
+export function toolFiles(root: string): string[] {
+  return [...filesAbove(root, /^package\.json$/), ...settingsFiles(root, true).sort()];
+}
+
+/** Drivers read the variables that are named after their server, such as `PGOPTIONS`. */
+function isImplicit(name: string): boolean {
+  return IMPLICIT.test(name) || families.some(({ word }) => word.test(name));
 }
 
 /** A hash of these source files, and of the variables that they name. The files need not exist. */

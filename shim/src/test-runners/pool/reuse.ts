@@ -22,10 +22,21 @@ import type { Template } from './template.ts';
 
 const CACHE = 'test-databases';
 
+/** The user's modules that have made the data. The key lacks them, because only a migration shows which they are. */
+export interface Modules {
+  readonly paths: readonly string[];
+  readonly digest: string;
+  /** False if one was written during the migration, which may have loaded its earlier text. */
+  readonly isSettled: boolean;
+}
+
+/** Whether a migration would now load the same code. */
+export const areCurrent = ({ paths, digest, isSettled }: Modules): boolean =>
+  isSettled && digestOf(paths) === digest;
+
 interface Entry {
   readonly key: string;
-  /** The user's modules that have made the data. The key lacks them, because only a migration shows which they are. */
-  readonly modules: { readonly paths: readonly string[]; readonly digest: string };
+  readonly modules: Modules;
   readonly madeAt: string;
   /** Those of the migrations, which a later run repeats. */
   readonly warnings: readonly string[];
@@ -39,11 +50,15 @@ export type Reach = ReadonlyMap<ServerPlan, readonly ServerPlan[]>;
 export class Reuse {
   /** The migrated data of an earlier run, by the server's name. */
   readonly found = new Map<string, Snapshot>();
+  /** Those of the data that was found or saved. */
+  modules: Modules | undefined;
   readonly #all: readonly Keyed[];
   readonly #key: () => string;
   readonly #openedAtMs = Date.now();
   /** The files in which the processes of functions list their modules. */
   readonly #moduleLists: string[] = [];
+  /** The digest that the modules of an unusable entry had before this migration. */
+  #digestBefore: string | undefined;
   /** Exists while data is being made that is to be kept. */
   #making: { readonly key: string; readonly endRecording: () => string[] } | undefined;
 
@@ -78,17 +93,23 @@ export class Reuse {
     const { key, endRecording } = this.#making;
     const warnings = endRecording();
     try {
+      const modules = (this.modules = this.#loadedModules());
       checkReach(reach);
       const snapshots: [string, Uint8Array][] = [];
-      for (const { plan, source } of (await templates()).filter((each) => each.plan.reuse))
-        snapshots.push([plan.name, await (await source.complete()).bytes()]);
+      for (const { plan, source } of modules.isSettled ? await templates() : [])
+        if (plan.reuse) snapshots.push([plan.name, await (await source.complete()).bytes()]);
       if (this.#key() !== key)
         throw new NotReusable(
           'files have changed during the migration; let watch name none that migrate writes',
         );
-      const [modules, madeAt] = [this.#modules(), new Date().toISOString()];
+      const madeAt = new Date().toISOString();
       const entry: Entry = { key, modules, madeAt, warnings, snapshots };
+      // An entry without data still tells the next run which modules to compare.
       writeCacheFile(fileOf(key), () => serialize(entry));
+      if (!modules.isSettled)
+        throw new NotReusable(
+          'a module has changed during the migration; run again, and let migrate generate the same text each time',
+        );
     } catch (error) {
       this.#refuse(error);
     }
@@ -100,7 +121,7 @@ export class Reuse {
   }
 
   /** @throws NotReusable */
-  #modules(): Entry['modules'] {
+  #loadedModules(): Modules {
     if (!this.#moduleLists.every((file) => existsSync(file)))
       throw new NotReusable('the modules of the function migrate are not known; make it a command');
     // cast: migrate-process.ts has written it.
@@ -112,14 +133,13 @@ export class Reuse {
     const paths = [...new Set([...listed, ...imported])];
     const digest = digestOf(paths);
     const isNewer = (path: string, timeMs: number): boolean => statSync(path).ctimeMs > timeMs;
-    if (
-      listed.some((path) => isNewer(path, this.#openedAtMs)) ||
-      imported.some((path) => isNewer(path, performance.timeOrigin))
-    )
-      throw new NotReusable(
-        'a module has changed since it was loaded; let migrate write none that it imports',
-      );
-    return { paths, digest };
+    // This process cannot load a module again.
+    if (imported.some((path) => isNewer(path, performance.timeOrigin)))
+      throw new NotReusable('a module of the server has changed since it was loaded; run again');
+    // A function may generate what it imports, with the same text as before.
+    const isSettled =
+      digest === this.#digestBefore || !listed.some((path) => isNewer(path, this.#openedAtMs));
+    return { paths, digest, isSettled };
   }
 
   /** Resolves to false if the entry is missing, damaged or outdated. */
@@ -131,13 +151,18 @@ export class Reuse {
     try {
       // cast: `save` has written it.
       entry = deserialize(bytes) as Entry;
-      if (entry.key !== key || digestOf(entry.modules.paths) !== entry.modules.digest) return false;
+      if (entry.key !== key) return false;
+      if (!areCurrent(entry.modules)) {
+        this.#digestBefore = digestOf(entry.modules.paths);
+        return false;
+      }
       for (const [name, each] of entry.snapshots)
         this.found.set(name, snapshotOf(await decodeSnapshot(each, file)));
     } catch {
       this.found.clear();
       return false;
     }
+    this.modules = entry.modules;
     try {
       // The oldest files are removed first.
       utimesSync(file, new Date(), new Date());

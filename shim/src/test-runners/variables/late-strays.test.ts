@@ -43,6 +43,25 @@ for (const [name, scheme, word, parts, main] of kinds) {
     check({ [main]: other }, { variables: { [main]: false } });
   });
 
+  test(`${name}: an overwritten template is refused, whatever its name`, () => {
+    const variables = { STORE_HOST: '{host}', STORE_AT: '{port}', STORE_USER: '{user}' };
+    assert.throws(() => check({ STORE_HOST: 'own' }, { variables }), /has pointed STORE_HOST at/);
+    assert.throws(() => check({ STORE_AT: '1' }, { variables }), /has pointed STORE_AT at/);
+    check({ STORE_HOST: 'localhost', STORE_USER: 'other' }, { variables });
+  });
+
+  test(`${name}: a copy of our host is accepted if its readers can have our port`, () => {
+    const [host, port] = [`MY_${word}_HOST`, `MY_${word}_PORT`];
+    for (const value of ['127.0.0.1', 'localhost']) {
+      check({ [`MY_${word}_READ_HOST`]: value, [port]: '7' });
+      assert.throws(() => check({ [host]: value, [port]: '1' }), /another server/);
+    }
+    assert.throws(() => check({ [host]: 'localhost' }), /another server/);
+    // No variable has the port of Valkey.
+    if (scheme === 'redis') assert.throws(() => check({ [host]: '127.0.0.1' }), /another server/);
+    else check({ [host]: '127.0.0.1' });
+  });
+
   test(`${name}: addresses of the test server and of the guard are accepted`, () => {
     check({ [main]: `${url}?a=b`, [`MY_${word}_ADDR`]: 'localhost:7' });
     check({ [`MY_${word}_HOST`]: 'localhost', [`MY_${word}_PORT`]: '7' });

@@ -1,16 +1,21 @@
 /** The second check of the option `strict`. Set-up files run after the lease, so nothing replaces what they load. */
 import { replacedIn } from '../guard/guard.ts';
 import type { Lease } from '../protocol.ts';
-import { familyOf, partsOf } from './families.ts';
-import { portIn, rivalsOf } from './rivals.ts';
+import { canonicalHost } from '../socket-rules.ts';
+import { familyOf, partsOf, type Parts } from './families.ts';
+import { partOf, portIn, rivalsOf } from './rivals.ts';
 import { describeSettings, settingsOf, type Setting } from './settings.ts';
 import { asObject, describeStrays, leadsTo } from './strays.ts';
 import { keptBy } from './variables.ts';
 
-/** @throws Error if a variable in `env` points at another server of a strict server's kind */
+/**
+ * @param earlier - Values that no set-up file has set, and that are accepted.
+ * @throws Error if a variable in `env` points at another server of a strict server's kind
+ */
 export function refuseLateStrays(
   { targets, env: leased }: Pick<Lease, 'targets' | 'env'>,
   env: NodeJS.ProcessEnv,
+  earlier: NodeJS.ProcessEnv = {},
 ): void {
   const intact = Object.fromEntries(
     Object.entries(leased).filter(([name, value]) => env[name] === value),
@@ -33,8 +38,18 @@ export function refuseLateStrays(
   for (const target of targets) {
     const family = familyOf(target.env);
     if (target.strict !== true || family === undefined) continue;
-    const strays = rivalsOf(target, settings).filter(
-      (each) => !kept.includes(each.name) && !isOurs(each),
+    // A template shows that a variable is an address, whatever its name and value look like.
+    const lostTemplates = settings.filter(
+      ({ name, value }) =>
+        /\{(url|host|port)\}/.test(String(target.variables?.[name])) &&
+        canonicalHost(value) !== canonicalHost(leased[name] ?? ''),
+    );
+    const strays = [...new Set([...rivalsOf(target, settings), ...lostTemplates])].filter(
+      (each) =>
+        each.value !== earlier[each.name] &&
+        !kept.includes(each.name) &&
+        !isOurs(each) &&
+        !sharesOurPort(partsOf(target.url), each, env, settings),
     );
     const overwritten = strays.filter(({ name }) => name in leased);
     if (overwritten.length > 0)
@@ -54,4 +69,24 @@ export function refuseLateStrays(
         ),
       );
   }
+}
+
+/**
+ * Whether a setting is our host, and has no port of its own, so that its readers take ours from another variable.
+ *
+ * @param added - The settings that are not those of the lease.
+ */
+function sharesOurPort(
+  ours: Parts,
+  { name, value }: Setting,
+  env: NodeJS.ProcessEnv,
+  added: readonly Setting[],
+): boolean {
+  const found = partOf(name);
+  if (found?.part !== 'host' || env[found.sibling('PORT')]) return false;
+  if (canonicalHost(value) !== canonicalHost(ours.host)) return false;
+  // Another spelling is no copy of ours, and its reader may not know `PGPORT`.
+  return (value === ours.host ? settingsOf(env) : added).some(
+    (each) => partOf(each.name)?.part === 'port' && each.value === ours.port,
+  );
 }

@@ -27,13 +27,9 @@ const REFERENCE = /\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g;
  *   those of a monorepo's packages.
  */
 export function readSettings(env: NodeJS.ProcessEnv, root: string, isThorough = false): Setting[] {
-  const files = [...filesIn(root, isThorough ? 2 : 0), ...filesIn(join(root, 'prisma'), 0)];
-  for (const parent of parentsOf(root)) files.push(...filesIn(parent, 0));
   const all: Setting[] = [
     ...settingsOf(env),
-    ...[...new Set(files)]
-      .filter((path) => isThorough || !/\b(prod(uction)?|staging)\b/.test(basename(path)))
-      .flatMap((path) => settingsIn(path, relative(root, path))),
+    ...settingsFiles(root, isThorough).flatMap((path) => settingsIn(path, relative(root, path))),
   ];
   // As dotenv-expand does. Few levels suffice, and a cycle then ends.
   const expand = ({ value, file }: Setting, levels = 3): string => {
@@ -45,6 +41,15 @@ export function readSettings(env: NodeJS.ProcessEnv, root: string, isThorough = 
     });
   };
   return all.map((each) => ({ ...each, value: expand(each) })).filter(({ value }) => value !== '');
+}
+
+/** The files that {@link readSettings} reads. */
+export function settingsFiles(root: string, isThorough: boolean): string[] {
+  const files = [...filesIn(root, isThorough ? 2 : 0), ...filesIn(join(root, 'prisma'), 0)];
+  for (const parent of parentsOf(root)) files.push(...filesIn(parent, 0));
+  return [...new Set(files)].filter(
+    (path) => isThorough || !/\b(prod(uction)?|staging)\b/.test(basename(path)),
+  );
 }
 
 /** Those of the environment alone. */
