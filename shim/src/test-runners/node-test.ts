@@ -115,8 +115,11 @@ function afterPreloads(work: () => void): void {
   const channels = ['tracing:module.import:start', 'tracing:module.require:start'];
   const listener = (message: unknown): void => {
     // cast: an import has the first two, and a `require` the last two.
-    const { url, parentURL, id, parentFilename } = message as Record<string, string | undefined>;
-    const isEntry = url?.startsWith('file:') ?? id === process.argv[1];
+    const { url, parentURL, id, parentFilename } = message as Record<string, unknown>;
+    const isEntry =
+      url === undefined
+        ? id === process.argv[1]
+        : url instanceof URL || (typeof url === 'string' && url.startsWith('file:'));
     if (!isEntry || (parentURL ?? parentFilename) !== undefined) return;
     for (const channel of channels) unsubscribe(channel, listener);
     work();

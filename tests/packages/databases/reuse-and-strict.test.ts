@@ -75,9 +75,11 @@ function checkWatchMode(
         console.log('saw', await require('backtab/test').server().command('GET', 'value')));`,
     });
     const watching = start(`${command} a.test.js`);
+    let hasEnded = false;
+    void watching.closed.then(() => (hasEnded = true));
     const sees = async (value: string): Promise<void> => {
       const pattern = new RegExp(`saw (\\w+)[^]*${idle}`);
-      await until(() => t.signal.aborted || pattern.test(watching.printed));
+      await until(() => t.signal.aborted || hasEnded || pattern.test(watching.printed));
       assert.equal(pattern.exec(watching.printed)?.[1], value, watching.printed);
       watching.printed = '';
     };
