@@ -16,6 +16,7 @@ import {
   type Settings,
 } from '../shared/client/drizzle.ts';
 import {
+  hasJournal,
   migrationsOf,
   runMigrations,
   type MigrateOptions,
@@ -27,7 +28,7 @@ import {
   OTHER_MIGRATION,
   watchingLocks,
 } from '../shared/client/lock-watch.ts';
-import { pendingOf, type HistoryRow } from '../shared/client/migration-history.ts';
+import { hasNames, pendingOf, type HistoryRow } from '../shared/client/migration-history.ts';
 import type {
   MariaDBClient,
   Pool,
@@ -229,8 +230,10 @@ export async function migrate(
       const history = table
         ? await session.all<HistoryRow>(sql`SELECT * FROM ${sql.identifier(table)}`)
         : [];
+      // Only for the warning. Early releases of version 1 also come here, and compare names.
+      if (hasJournal(options) && !hasNames(history)) pendingOf(all, history, false);
       // cast: it reads no folder.
-      await settings.dialect.migrate(pendingOf(all, history, false), session, options as never);
+      await settings.dialect.migrate(all, session, options as never);
     });
   };
   const pool = await server.pool({ max: 1 });

@@ -26,7 +26,9 @@ import { pendingOf, type HistoryRow } from '../shared/client/migration-history.t
 import type { PoolOptions, PostgresClient, Query, QueryResult } from './client-types.ts';
 import { codecsOf } from './drizzle-codecs.ts';
 import { withMigrationLock } from './migration-lock.ts';
-import { hasCode, inTransactions } from './migration-transactions.ts';
+import { hasCode } from './migration-attempt.ts';
+import { Progress } from './migration-progress.ts';
+import { inTransactions } from './migration-transactions.ts';
 
 export type { MigrateOptions };
 
@@ -199,7 +201,8 @@ function withoutRollback(query: Query): Query {
 /**
  * Applies the migrations that the database lacks, with Drizzle's own migrator and table, in a page or in Node.js.
  * They run in one transaction. If PostgreSQL refuses that, as when one uses an enum value that another has added,
- * each gets its own. Concurrent calls from any tab wait for each other.
+ * each gets its own. A migration that allows none, as with `VACUUM`, runs in parts. Concurrent calls from any tab
+ * wait for each other.
  *
  * @param database - The result of {@link drizzle}.
  */
@@ -223,16 +226,23 @@ export async function migrate(
             sql`TABLE ${sql.identifier(schema)}.${sql.identifier(table)}`,
           )
         : [];
-      const pending = pendingOf(all, history, version1 !== undefined);
+      const progress = await Progress.read(query, schema, options.migrationsTable);
+      const pending = pendingOf(all, history, version1 !== undefined, (each) => progress.has(each));
       // Version 0 asks this method for the latest record, and would skip a pending migration with an earlier time.
       if (!migrate1) session.all = () => Promise.resolve([]);
-      await inTransactions(query, pending, (group) => {
-        // cast: it reads no folder.
-        if (!migrate1) return settings.dialect.migrate(group, session, options as never);
-        // Version 1 needs the recorded migrations, to upgrade a table of version 0.
-        const known = all.filter((each) => group.includes(each) || !pending.includes(each));
-        return migrate1(known, databaseOn(session, settings), options);
+      const recorded = all.filter((each) => !pending.includes(each));
+      await inTransactions(pending, {
+        query,
+        progress,
+        execute: (text) => session.execute(sql.raw(text)),
+        apply: (group) =>
+          migrate1
+            ? // Version 1 needs the recorded migrations, to upgrade a table of version 0.
+              migrate1([...recorded, ...group], databaseOn(session, settings), options)
+            : // cast: it reads no folder.
+              settings.dialect.migrate(group, session, options as never),
       });
+      await progress.forget(all);
     });
   };
   for (let attempt = 1; ; attempt++) {

@@ -7,13 +7,17 @@ import {
 } from '../shared/client/lock-watch.ts';
 import type { Pool, PostgresClient, Query } from './client-types.ts';
 
-/**
- * The lock's number is "drizzle" in ASCII. The session holds it, since migrations may take several transactions. A
- * statement that waited for it would deadlock with the holder's `CREATE INDEX CONCURRENTLY`.
- */
-const TRY_LOCK = `SELECT pg_backend_pid() AS pid WHERE pg_try_advisory_lock(x'6472697a7a6c65'::int8)`;
+/** "drizzle" in ASCII. */
+const LOCK = "x'6472697a7a6c65'::int8";
 
-const RETRY_MS = 50;
+/**
+ * The session holds the lock, since migrations may take several transactions. A statement that waited for it would
+ * deadlock with the holder's `CREATE INDEX CONCURRENTLY`.
+ */
+const TRY_LOCK = `SELECT pg_backend_pid() AS pid WHERE pg_try_advisory_lock(${LOCK})`;
+
+/** The server waits, because a test's fake timers would stop a timer here. */
+const PAUSE = 'SELECT pg_sleep(0.05)';
 
 /** A waiter for a row waits for a transaction, and holds a lock on the tuple meanwhile. */
 const FIND_WAIT = `SELECT pid, state, query, (
@@ -54,12 +58,13 @@ export async function withMigrationLock(
       async (other: Pool) => (pid === undefined ? OTHER_MIGRATION : await waitOf(other, pid)),
       async () => {
         while ((pid = (await query<{ pid: number }>(TRY_LOCK)).rows[0]?.pid) === undefined)
-          await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+          await query(PAUSE);
         await work(query);
       },
     );
   } finally {
-    // The end of the connection releases the lock.
+    // The end of the connection also releases the lock, but only after this call has returned.
+    if (pid !== undefined) await query(`SELECT pg_advisory_unlock(${LOCK})`).catch(() => undefined);
     connection.release(true);
     await pool.end();
   }

@@ -1,83 +1,102 @@
 /** Applies Drizzle's migrations in one transaction, or in one each where PostgreSQL refuses that. */
 import { boundariesOf } from '../shared/client/boundaries.ts';
 import type { Migration } from '../shared/client/drizzle-migrations.ts';
-import type { Query } from './client-types.ts';
-import { saveSequences } from './sequences.ts';
+import { atomically, attempt, hasCode, REFUSED, type Migrator } from './migration-attempt.ts';
+import { inParts, needsParts } from './migration-parts.ts';
 
 /**
- * The errors that a commit between two migrations can prevent: the use of an enum's new value, a change to a table
- * with pending trigger events, and too many locks. A statement that allows no transaction would fail again.
+ * Gives a migration the state of a new session, also inside a transaction. No statement restores the constraints'
+ * initial modes, so this checks what is pending, as a commit would, and then sets each mode.
  */
-const REFUSED = /^(55P04|55006|53200)$/;
+const RESET = `RESET SESSION AUTHORIZATION; RESET ROLE; RESET ALL; CLOSE ALL; DEALLOCATE ALL;
+  SET CONSTRAINTS ALL IMMEDIATE; DISCARD TEMP; SET CONSTRAINTS ALL DEFERRED;
+  DO $$ DECLARE one text; BEGIN
+    FOR one IN SELECT connamespace::regnamespace || '.' || quote_ident(conname) FROM pg_catalog.pg_constraint
+      WHERE condeferrable AND NOT condeferred AND NOT pg_is_other_temp_schema(connamespace)
+        AND has_schema_privilege(connamespace, 'USAGE')
+    LOOP EXECUTE 'SET CONSTRAINTS ' || one || ' IMMEDIATE'; END LOOP;
+  END $$`;
 
-/** Whether an error has such a code. Drizzle wraps the error of a statement. */
-export function hasCode(error: unknown, codes: RegExp): boolean {
-  const { code, cause } = Object(error) as { code?: unknown; cause?: unknown };
-  return codes.test(String(code)) || (cause !== undefined && hasCode(cause, codes));
+/** State that is meant to end with its migration. It could change the next one's result without an error. */
+const LOCAL_STATE = /\b(set\s+(local|constraints)\b|on\s+commit\b|set_config\s*\([^;]*,\s*true\b)/i;
+
+/**
+ * The ways to run a group in one transaction: with a reset after each migration that has local state, without any,
+ * as in Drizzle, and with one after each migration, as for a visitor who has seen every release.
+ */
+function variantsOf(group: readonly Migration[]): Migration[][] {
+  const resets = [
+    (before: Migration) => before.sql.some((text) => LOCAL_STATE.test(text)),
+    () => false,
+    () => true,
+  ].map((isReset) => [false, ...group.slice(0, -1).map(isReset)]);
+  return [...new Map(resets.map((flags) => [flags.join(), flags])).values()].map((flags) =>
+    group.map((each, index) => (flags[index] ? { ...each, sql: [RESET, ...each.sql] } : each)),
+  );
 }
 
-/** Whether a migration commits and begins again. A later rollback would undo its record, but not all its work. */
-function beginsAgain({ sql }: Migration): boolean {
-  const boundaries = sql.flatMap(boundariesOf).filter(Boolean);
-  return boundaries.includes('commit') && boundaries.at(-1) === 'begin';
-}
+/** Whether a migration commits. A later rollback would not undo all its work, and could undo its record. */
+const commits = ({ sql }: Migration): boolean => sql.flatMap(boundariesOf).includes('commit');
 
-/** Cuts a list after some of its migrations. */
+/** Cuts a list between some of its migrations. */
 function cut(
   migrations: readonly Migration[],
-  isLast: (each: Migration, index: number) => boolean,
+  isCut: (before: Migration, after: Migration) => boolean,
 ): Migration[][] {
   const groups: Migration[][] = [[]];
   for (const [index, migration] of migrations.entries()) {
+    const before = migrations[index - 1];
+    if (before && isCut(before, migration)) groups.push([]);
     groups.at(-1)?.push(migration);
-    if (index < migrations.length - 1 && isLast(migration, index)) groups.push([]);
   }
   return groups;
 }
 
-/**
- * Cuts a group into single migrations, except where the next start would misread the record of a part. Migrations
- * that `baseline` has emptied would run then. Drizzle 0 would skip one whose time is not after the latest record, so
- * that one is cut off only if nothing else can be.
- */
-function stepsOf(group: readonly Migration[]): Migration[][] {
-  const times = group.map(({ folderMillis }) => folderMillis);
-  const hasStatements = ({ sql }: Migration): boolean => sql.length > 0;
-  const isInOrder = (at: number): boolean =>
-    Math.max(...times.slice(0, at)) < Math.min(...times.slice(at));
-  const steps = cut(group, (each, index) => hasStatements(each) && isInOrder(index + 1));
-  return steps.length > 1 ? steps : cut(group, hasStatements);
+/** Resolves to `false` if PostgreSQL refuses the transaction. */
+async function inOne(group: readonly Migration[], { query, apply }: Migrator): Promise<boolean> {
+  const variants = variantsOf(group);
+  const errors: unknown[] = [];
+  for (const variant of variants) {
+    const failure = await attempt(query, () => apply(variant));
+    if (failure === undefined) return true;
+    if (hasCode(failure.error, REFUSED)) return false;
+    errors.push(failure.error);
+  }
+  // An error that another migration's state has caused would hide the real one.
+  const isReset = (each: Migration, index: number): boolean => index === 0 || each !== group[index];
+  throw errors[variants.findIndex((variant) => variant.every(isReset))];
 }
 
-/**
- * @param query - A connection that holds the migration lock, and is in no transaction.
- * @param apply - Applies and records migrations on that connection.
- */
 export async function inTransactions(
-  query: Query,
   pending: readonly Migration[],
-  apply: (group: Migration[]) => Promise<unknown>,
+  migrator: Migrator,
 ): Promise<void> {
+  const { query, progress, apply } = migrator;
+  // Most calls end here. Drizzle may still have to create or upgrade its table.
+  if (pending.length === 0) {
+    await atomically(query, () => apply([]));
+    return;
+  }
+  const apart = new Set(pending.filter((each) => needsParts(each, migrator)));
   const run = async (group: Migration[]): Promise<void> => {
-    const steps = stepsOf(group);
-    const rewindSequences = steps.length > 1 ? await saveSequences(query) : undefined;
-    const { rows } = await query<{ id: string }>(
-      'BEGIN ISOLATION LEVEL READ COMMITTED; SELECT pg_catalog.pg_current_xact_id() AS id',
-    );
-    try {
-      await apply(group);
-      await query('COMMIT');
-    } catch (error) {
-      await query('ROLLBACK').catch(() => undefined);
-      if (!rewindSequences || !hasCode(error, REFUSED)) throw error;
-      // After a migration's own COMMIT, its statements must not run again.
-      const undone = "SELECT WHERE pg_catalog.pg_xact_status($1) = 'aborted'";
-      if ((await query(undone, [rows[0]?.id])).rowCount === 0) throw error;
-      // A rollback keeps prepared statements.
-      await query('DEALLOCATE ALL');
-      await rewindSequences();
-      for (const step of steps) await run(step);
+    if (!group.some((each) => apart.has(each)) && (await inOne(group, migrator))) return;
+    // The migrations that `baseline` has emptied stay together. After a part of them, the next call would run the rest.
+    const steps = cut(group, (...pair) => pair.some(({ sql }) => sql.length > 0));
+    for (const step of steps) {
+      if (steps.length > 1) await run(step);
+      else for (const migration of step) await inParts(migration, migrator);
+      await query(RESET);
     }
   };
-  for (const group of cut(pending, beginsAgain)) await run(group);
+  // Once a migration with a later time has committed, Drizzle 0 would skip these.
+  let latest = -Infinity;
+  for (const migration of pending) {
+    if (migration.folderMillis <= latest) await progress.add(migration);
+    latest = Math.max(latest, migration.folderMillis);
+  }
+  const groups = cut(
+    pending,
+    (before, after) => commits(before) || apart.has(before) || apart.has(after),
+  );
+  for (const group of groups) await run(group);
 }

@@ -44,10 +44,13 @@ function folderOf(steps: readonly Step[], isVersion1: boolean) {
   return { files, names: entries.map(({ tag }) => tag) };
 }
 
-/** Resolves to projects with a server's package, and the oldest and the newest ORMs. */
-export async function installOrms(name: string): Promise<Orms[]> {
+/** Resolves to projects with a server's package, and by default the oldest and the newest ORMs. */
+export async function installOrms(
+  name: string,
+  lists: readonly (readonly [drizzle: string, kysely: string])[] = ormVersions,
+): Promise<Orms[]> {
   const all: Orms[] = [];
-  for (const versions of ormVersions) {
+  for (const versions of lists) {
     const project = new ServerProject();
     after(() => project[Symbol.dispose]());
     const prefix = join(project.directory, 'libraries');
@@ -92,8 +95,13 @@ export function testMigrate(name: string, running: object, orms: Orms): void {
     assert.deepEqual(await valuesOf(server, 'SELECT n FROM notes'), [isVersion1 ? 4 : 3]);
     assert.match(
       warnings.join('\n'),
-      isVersion1 ? /^$/ : /^backtab: migrate skips 20260101000003_step, because[^\n]*$/,
+      isVersion1 ? /^$/ : /^backtab: migrate skips 20260101000003_step, because.*"when".*$/,
     );
+    if (isVersion1) return;
+    // This follows the warning's advice.
+    for (let start = 0; start < 2; start++)
+      await migrate(server, [...released, [UPDATE, 7], [UPDATE, 6]]);
+    assert.deepEqual([await valuesOf(server, 'SELECT n FROM notes'), warnings.length], [[4], 1]);
   });
 
   test(`${versions[0]}: baseline recognizes a renamed table, and is ignored on a new database`, async () => {

@@ -34,10 +34,14 @@ const note = (status: string): string =>
 const add = (status: string): string => `ALTER TYPE status ADD VALUE '${status}'`;
 const [OPEN, ADD, USE] = [note('open'), add('inbox'), note('inbox')];
 
+const TEMP = 'CREATE TEMP TABLE scratch (n int)';
+const FAIL = 'SELECT 1 / 0';
+
 const notes = async (): Promise<string> =>
   (await valuesOf(server, "SELECT id || ':' || status FROM notes ORDER BY id")).join(' ');
 const recorded = async (): Promise<unknown> =>
   (await valuesOf(server, 'SELECT count(*) FROM drizzle.__drizzle_migrations'))[0];
+const OWN_TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'drizzle' ORDER BY 1";
 const failure = (code: string) => (error: Error) => {
   assert.equal(Reflect.get(Object(error.cause ?? error), 'code'), code);
   return true;
@@ -109,29 +113,24 @@ for (const orms of [old, newest]) {
         assert.deepEqual([await notes(), await recorded()], [rows, steps.length]),
       ));
 
-    test(`${kysely}: two tabs reach the newest from each prefix of a history, seed ${seed}`, async () => {
-      // Kysely's refused attempt uses up numbers, so the first row may not be 1.
-      const own = (some: string[]) =>
-        some.map((sql) => sql.replace(', 1)', ", currval('notes_id_seq'))"));
-      await fromEachPrefix(
-        (some) => runGuide(orms, own(some)),
-        async () =>
-          assert.equal((await notes()).replaceAll(/\d+:/g, ''), rows.replaceAll(/\d+:/g, '')),
-      );
-    });
+    test(`${kysely}: two tabs reach the newest from each prefix of a history, seed ${seed}`, () =>
+      fromEachPrefix(
+        (some) => runGuide(orms, some),
+        async () => assert.equal(await notes(), rows),
+      ));
   }
 
-  test(`${kysely}: another error undoes all pending migrations`, async () => {
+  test(`${kysely}: after an error, the next start continues at that migration`, async () => {
     await runGuide(orms, [CREATE]);
     await assert.rejects(runGuide(orms, [CREATE, OPEN, 'SELECT 1 / 0']), { code: '22012' });
-    assert.equal(await notes(), '');
+    await runGuide(orms, [CREATE, OPEN, ADD, USE]);
+    assert.equal(await notes(), '1:open 2:inbox');
   });
 
   test(`${drizzle}: another error undoes all pending migrations`, async () => {
     await migrate([CREATE]);
     await assert.rejects(migrate([CREATE, OPEN, 'SELECT 1 / 0']), failure('22012'));
-    await assert.rejects(migrate([CREATE, ADD, 'VACUUM']), failure('25001'));
-    await assert.rejects(migrate([CREATE, `${OPEN};\n${ADD};\n${USE}`]), failure('55P04'));
+    await assert.rejects(migrate([CREATE, TEMP, TEMP, OPEN, 'SELECT 1 / 0']), failure('22012'));
     await assert.rejects(migrate([CREATE, OPEN, 'ROLLBACK', OPEN]), /ROLLBACK/);
     assert.deepEqual([await notes(), await recorded()], ['', 1]);
   });
@@ -168,8 +167,8 @@ for (const orms of [old, newest]) {
 
   test(`${drizzle}: the migrations of baseline are recorded together`, async () => {
     await server.query(`${CREATE}; ${OPEN}`);
-    await assert.rejects(migrate([CREATE, OPEN, `${ADD};\n${USE}`, OPEN], 1), failure('55P04'));
-    await migrate([CREATE, OPEN, ADD, USE], 1);
+    await assert.rejects(migrate([CREATE, OPEN, `${ADD};\n${USE}; ${FAIL}`], 1), failure('22012'));
+    await migrate([CREATE, OPEN, `${ADD};\n${USE}`, 'SELECT'], 1);
     assert.deepEqual([await notes(), await recorded()], ['1:open 2:inbox', 4]);
   });
 
@@ -188,6 +187,74 @@ for (const orms of [old, newest]) {
     assert.equal(await notes(), '1:open 2:inbox 3:open');
   });
 
+  test(`${drizzle}: migrations that allow no transaction run from each prefix`, async () => {
+    const steps = [
+      CREATE,
+      `${OPEN}; CREATE INDEX CONCURRENTLY a ON notes (status);\nVACUUM notes; REINDEX INDEX CONCURRENTLY a`,
+      `DO $$ BEGIN ${OPEN}; COMMIT; ${OPEN}; END $$`,
+      `${ADD}; ALTER TABLE notes ALTER status SET DEFAULT 'inbox';\nINSERT INTO notes DEFAULT VALUES`,
+      `BEGIN; SET LOCAL search_path = drizzle; ${add('late').replace('status', 'public.status')};
+        CREATE TABLE kept AS SELECT 'late'::public.status; COMMIT`,
+      `${note('late')}; COMMIT; DROP INDEX CONCURRENTLY a; BEGIN`,
+    ];
+    for (let count = 0; count < steps.length; count++) {
+      await reset();
+      if (count > 0) await migrate(steps.slice(0, count));
+      await Promise.all([migrate(steps), migrate(steps)]);
+      assert.deepEqual(
+        [await notes(), await recorded(), await valuesOf(server, OWN_TABLES)],
+        ['1:open 2:open 3:open 4:inbox 5:late', 6, ['__drizzle_migrations', 'kept']],
+      );
+    }
+  });
+
+  test(`${drizzle}: a migration in parts continues after a crash, and after a correction`, async () => {
+    await server.query('SELECT pg_advisory_lock(1)');
+    const begin = `CREATE SCHEMA other; ${CREATE}; ${OPEN}; SET search_path = other, public; VACUUM notes;
+      SELECT pg_advisory_xact_lock(1); ${ADD}; INSERT INTO notes (status) VALUES ('inbox')`;
+    const index = (kind: string) => `CREATE ${kind} INDEX CONCURRENTLY a ON notes ((id > 0))`;
+    const failed = assert.rejects(migrate([`${begin}; ${index('UNIQUE')}`], 0), failure('23505'));
+    await untilWaiting('advisory');
+    await server.faults.crash();
+    await failed;
+    await migrate([`${begin}; ${index('')}; CREATE TABLE last AS TABLE notes`], 0);
+    assert.deepEqual(await valuesOf(server, 'SELECT status FROM other.last'), ['open', 'inbox']);
+    assert.deepEqual(await valuesOf(server, OWN_TABLES), ['__drizzle_migrations']);
+  });
+
+  test(`${drizzle}: a migration with an earlier time stays due after a failure`, async (t) => {
+    const warnings = linesOf(t, 'warn');
+    await migrate([CREATE]);
+    await assert.rejects(migrate([CREATE, [ADD, 5], [`${USE}; ${FAIL}`, 3]]), failure('22012'));
+    // A tab of the earlier release starts meanwhile.
+    await migrate([CREATE]);
+    for (let start = 0; start < 2; start++) await migrate([CREATE, [ADD, 5], [USE, 3]]);
+    assert.deepEqual([await notes(), warnings], ['1:inbox', []]);
+  });
+
+  test(`${drizzle}: a migration's state does not disturb the next, in one transaction`, async () => {
+    for (const steps of [
+      [`${TEMP} ON COMMIT DROP`, `${TEMP} ON COMMIT DROP`],
+      [`${TEMP}; PREPARE p AS SELECT`, `${TEMP}; PREPARE p AS SELECT`],
+      [
+        'SET CONSTRAINTS ALL IMMEDIATE',
+        'INSERT INTO notes (id, parent) VALUES (7, 8); DELETE FROM notes',
+      ],
+      ['SET LOCAL search_path = drizzle, public', 'CREATE TABLE stray ()'],
+      // These work only together.
+      [`${TEMP} ON COMMIT DROP`, 'TABLE scratch'],
+    ]) {
+      await reset();
+      await migrate([CREATE]);
+      await migrate([CREATE, ...steps, OPEN]);
+      const commits = 'SELECT count(DISTINCT xmin::text) FROM drizzle.__drizzle_migrations';
+      assert.deepEqual(
+        [await notes(), await valuesOf(server, commits), await valuesOf(server, OWN_TABLES)],
+        ['1:open', [2], ['__drizzle_migrations']],
+      );
+    }
+  });
+
   testMigrate('postgres-18', server, orms);
 }
 
@@ -204,6 +271,30 @@ test("Drizzle 1 takes over Drizzle 0's table in single migrations", async () => 
   await old.migrate(server, [CREATE, [OPEN, 5]]);
   await newest.migrate(server, [CREATE, ADD, USE, [OPEN, 5], [USE, 6]]);
   assert.equal(await notes(), '1:open 2:inbox 3:inbox');
+});
+
+test('a refused attempt leaves each kind of sequence as it was', async () => {
+  const names = ['notes_id_seq', 'free', 'cached', 'cyclic'];
+  const first = `${CREATE}; CREATE TABLE drawn (n int8); CREATE SEQUENCE free;
+    CREATE SEQUENCE cached CACHE 10 OWNED BY drawn.n; CREATE SEQUENCE cyclic MAXVALUE 5 CYCLE`;
+  const draw = names.map((name) => `INSERT INTO drawn VALUES (nextval('${name}'))`).join(';');
+  await old.migrate(server, [first]);
+  await old.migrate(server, [
+    first,
+    `${draw}; SELECT setval('notes_id_seq', 100, false)`,
+    ADD,
+    "SELECT 'inbox'::status",
+  ]);
+  assert.deepEqual(await valuesOf(server, 'SELECT n::int FROM drawn'), [1, 1, 1, 1]);
+});
+
+test('a call waits for another under fake timers, and leaves no lock', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
+  await Promise.all([1, 2].map(() => old.migrate(server, [CREATE, 'SELECT pg_sleep(0.3)'])));
+  assert.deepEqual(
+    await valuesOf(server, "SELECT pid FROM pg_locks WHERE locktype = 'advisory'"),
+    [],
+  );
 });
 
 test('a sequence that another connection has used is not rewound', async () => {

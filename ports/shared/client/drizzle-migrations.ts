@@ -85,6 +85,10 @@ async function entriesOf(files: MigrateOptions['files'], isVersion1: boolean): P
   );
 }
 
+/** Whether the folder has the layout of version 0. */
+export const hasJournal = ({ files }: MigrateOptions): boolean =>
+  Object.keys(files).some((path) => JOURNAL.test(path));
+
 /** Reads the migrations in order, with the hashes that Drizzle gives them. */
 export async function migrationsOf(
   options: MigrateOptions,

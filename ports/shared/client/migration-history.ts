@@ -39,22 +39,33 @@ function unrecorded(migrations: readonly Migration[], history: readonly HistoryR
   return left;
 }
 
-/** Returns the migrations that Drizzle would apply, and warns of those that version 0 would skip forever. */
+/** Whether version 1 keeps the table. */
+export const hasNames = (history: readonly HistoryRow[]): boolean =>
+  history.some((row) => 'name' in row);
+
+/**
+ * Returns the migrations that Drizzle would apply, and warns of those that version 0 would skip forever.
+ *
+ * @param isDue - Whether an earlier call, which did not finish, was going to apply a migration.
+ */
 export function pendingOf(
   migrations: readonly Migration[],
   history: readonly HistoryRow[],
   isVersion1: boolean,
+  isDue: (migration: Migration) => boolean = () => false,
 ): Migration[] {
-  if (isVersion1 && history.some((row) => 'name' in row))
+  if (isVersion1 && hasNames(history))
     return migrations.filter(({ name }) => !history.some((row) => row.name === name));
   const missing = unrecorded(migrations, history);
   if (isVersion1) return missing;
   const latest = Math.max(...history.map((row) => Number(row.created_at)));
-  const skipped = missing.filter(({ folderMillis }) => folderMillis <= latest);
+  const skipped = missing.filter((each) => each.folderMillis <= latest && !isDue(each));
   if (skipped.length > 0) {
     console.warn(
-      `backtab: migrate skips ${skipped.map(({ name }) => name).join(', ')}, because this database has a migration with the same or a later time, and Drizzle 0 applies no earlier one; repeat the changes in a new migration that also works where they exist`,
+      `backtab: migrate skips ${skipped.map(({ name }) => name).join(', ')}, because this database has a migration with the same or a later time, and Drizzle 0 applies no earlier one; to apply it and end this warning, make it also work where its changes exist, and set its "when" in meta/_journal.json to the current time`,
     );
   }
-  return migrations.filter(({ folderMillis }) => folderMillis > latest);
+  return migrations.filter(
+    (each) => each.folderMillis > latest || (isDue(each) && missing.includes(each)),
+  );
 }
