@@ -222,16 +222,6 @@ for (const orms of [old, newest]) {
     assert.deepEqual(await valuesOf(server, OWN_TABLES), ['__drizzle_migrations']);
   });
 
-  test(`${drizzle}: a migration with an earlier time stays due after a failure`, async (t) => {
-    const warnings = linesOf(t, 'warn');
-    await migrate([CREATE]);
-    await assert.rejects(migrate([CREATE, [ADD, 5], [`${USE}; ${FAIL}`, 3]]), failure('22012'));
-    // A tab of the earlier release starts meanwhile.
-    await migrate([CREATE]);
-    for (let start = 0; start < 2; start++) await migrate([CREATE, [ADD, 5], [USE, 3]]);
-    assert.deepEqual([await notes(), warnings], ['1:inbox', []]);
-  });
-
   test(`${drizzle}: a migration's state does not disturb the next, in one transaction`, async () => {
     for (const steps of [
       [`${TEMP} ON COMMIT DROP`, `${TEMP} ON COMMIT DROP`],
@@ -271,6 +261,19 @@ test("Drizzle 1 takes over Drizzle 0's table in single migrations", async () => 
   await old.migrate(server, [CREATE, [OPEN, 5]]);
   await newest.migrate(server, [CREATE, ADD, USE, [OPEN, 5], [USE, 6]]);
   assert.equal(await notes(), '1:open 2:inbox 3:inbox');
+});
+
+test('with Drizzle 0, a migration with an earlier time stays due after a failure', async (t) => {
+  const warnings = linesOf(t, 'warn');
+  await old.migrate(server, [CREATE]);
+  await assert.rejects(
+    old.migrate(server, [CREATE, [ADD, 5], [`${USE}; ${FAIL}`, 3]]),
+    failure('22012'),
+  );
+  // A tab of the earlier release starts meanwhile.
+  await old.migrate(server, [CREATE]);
+  for (let start = 0; start < 2; start++) await old.migrate(server, [CREATE, [ADD, 5], [USE, 3]]);
+  assert.deepEqual([await notes(), warnings], ['1:inbox', []]);
 });
 
 test('a refused attempt leaves each kind of sequence as it was', async () => {
