@@ -9,9 +9,15 @@ import type { Wire } from '../shared/client/wire.ts';
 import type { QueryOptions } from './client-types.ts';
 import { ER_QUERY_INTERRUPTED, killQuery, wasCutShort, type Activity } from './interruptions.ts';
 import { withParameters } from './parameters.ts';
-import type { Settings } from './placeholders.ts';
 import { Client, MariaDBError, rowsOf, type Row } from './protocol.ts';
-import { runScript } from './script.ts';
+import {
+  MAY_CHANGE_READING,
+  READING_COLUMNS,
+  readingIn,
+  UNKNOWN,
+  type Reading,
+} from './reading.ts';
+import { COUNTS_ROWS, runScript } from './script.ts';
 import { resultOf, type Result } from './values.ts';
 
 /** The SQLSTATE of a login during a shutdown. */
@@ -24,9 +30,7 @@ const interruptions = [1053, 1927];
 const conflicts = [1020, 1205, 1206, 1213];
 
 /** The server's settings may say otherwise. A session's `max_allowed_packet` never changes. */
-const SET_UP = `SET session_track_system_variables =
-  'character_set_client,character_set_connection,character_set_results,sql_mode';
-  SET NAMES utf8mb4, autocommit = 1, sql_mode = @@sql_mode; SELECT @@max_allowed_packet LIMIT 1`;
+const SET_UP = `SET NAMES utf8mb4, autocommit = 1; SELECT @@max_allowed_packet, ${READING_COLUMNS} LIMIT 1`;
 
 /** The command's code and the headers of its packets count against that limit, in bytes. */
 const PACKET_OVERHEAD = 8;
@@ -38,8 +42,8 @@ export class MariaDBConnection implements SqlConnection<Result> {
   readonly #connector: Connector;
   /** The longest SQL that the server takes. A script has no parameters, and does not ask. */
   #maxBytes = Infinity;
-  /** It stays set, because after `SET STATEMENT` the server reports that statement's mode as the session's. */
-  #mayNullify = false;
+  /** Unset after a call that may have changed it. The server's reports omit `SET @@name`, and mistake `SET STATEMENT`. */
+  #reading: Reading | undefined;
 
   private constructor(connector: Connector, wire: Wire) {
     this.#connector = connector;
@@ -53,8 +57,9 @@ export class MariaDBConnection implements SqlConnection<Result> {
       const connection = new MariaDBConnection(connector, wire);
       await connection.#client.logIn(loginIn(connector.endpoint.url), !isForScript);
       if (isForScript) return connection;
-      const rows = await connection.#client.query(SET_UP);
-      connection.#maxBytes = Number(Object.values(rows?.[0] ?? {})[0]) - PACKET_OVERHEAD;
+      const [maxPacket, ...reading] = (await connection.#client.execute(SET_UP))?.rows?.[0] ?? [];
+      connection.#maxBytes = Number(maxPacket) - PACKET_OVERHEAD;
+      connection.#reading = readingIn(reading);
       return connection;
     }, RESTARTING);
   }
@@ -70,7 +75,11 @@ export class MariaDBConnection implements SqlConnection<Result> {
 
   async run(sql: string, params: readonly unknown[], options: QueryOptions): Promise<Result> {
     this.hasRolledBack = false;
-    const text = withParameters(sql, params, this.#settings(), this.#maxBytes);
+    if (params.length > 0 && this.#reading === undefined && !COUNTS_ROWS.test(sql))
+      this.#reading = await this.#askReading();
+    const settings = { ...this.#client.sqlMode, ...(this.#reading ?? UNKNOWN) };
+    const text = withParameters(sql, params, settings, this.#maxBytes);
+    if (MAY_CHANGE_READING.test(sql)) this.#reading = undefined;
     try {
       const send = () => this.#request(() => this.#client.execute(text), options);
       const result = await cancellable(this.#cancellationOf(text), options, send);
@@ -80,7 +89,10 @@ export class MariaDBConnection implements SqlConnection<Result> {
         'the statements ran, but the character set must stay UTF-8, and was set back',
       );
     } finally {
-      if (!this.#usesUtf8) await this.#request(() => this.#client.execute('SET NAMES utf8mb4'), {});
+      if (!this.#usesUtf8) {
+        this.#reading = undefined;
+        await this.#request(() => this.#client.execute('SET NAMES utf8mb4'), {});
+      }
     }
   }
 
@@ -133,22 +145,18 @@ export class MariaDBConnection implements SqlConnection<Result> {
         error instanceof MariaDBError && error.errno === ER_QUERY_INTERRUPTED,
       wasCutShort: () =>
         wasCutShort(
-          { sql, answer: client.answer, hasWarnings: client.warningCount > 0 },
+          { sql, quoting: client.sqlMode, hasWarnings: client.warningCount > 0 },
           activities,
           ask,
         ),
     };
   }
 
-  #settings(): Settings {
-    const { variables, sqlMode } = this.#client;
-    this.#mayNullify ||= variables.get('sql_mode')?.includes('EMPTY_STRING_IS_NULL') === true;
-    const charsets = ['client', 'connection'].map((part) => variables.get(`character_set_${part}`));
-    return {
-      ...sqlMode,
-      charset: charsets.find((name) => name !== 'utf8mb4') ?? 'utf8mb4',
-      mayNullify: this.#mayNullify,
-    };
+  /** The call that follows reports a lost connection. */
+  async #askReading(): Promise<Reading | undefined> {
+    const asking = this.wire.awaiting(this.#client.execute(`SELECT ${READING_COLUMNS} LIMIT 1`));
+    const values = (await asking.catch(() => undefined))?.rows?.[0];
+    return values && readingIn(values);
   }
 
   get #usesUtf8(): boolean {

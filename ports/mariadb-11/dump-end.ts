@@ -1,6 +1,6 @@
 /** Checks that a dump of mariadb-dump or mysqldump has its end. */
 import { textOf } from 'backtab/server';
-import { cutDumpError, warnOfOpenDump } from '../shared/cut-dumps.ts';
+import { cutDumpError, warnOfOpenDump, warnOfOpenStatement } from '../shared/cut-dumps.ts';
 import { LF } from '../shared/lines.ts';
 import type { Script } from '../shared/places.ts';
 import type { Observer } from './statements.ts';
@@ -15,6 +15,9 @@ const MARKS = [
   },
 ] as const;
 
+/** Only the tool writes its title and its sandbox line. People borrow its other lines. */
+const PROOF = /^(-- (MariaDB|MySQL) dump \d|\/\*M?!999999\\- enable the sandbox)/;
+
 /** What even a dump with `--compact` has, which has no closing line. */
 const SIGN = /^\/\*(M?!999999\\- enable the sandbox|!40101 SET @saved_cs_client)/;
 
@@ -27,8 +30,9 @@ export class DumpEnd implements Observer {
   readonly #script: Script;
   readonly #open = new Set<(typeof MARKS)[number]>();
   #abandoned: string | undefined;
-  /** Whether the script seems to be in a dump that has no closing line. */
-  #isCompact = false;
+  /** Where the script is. Either closing line ends a dump's body, since no data follows it. */
+  #part: 'outside' | 'compact' | 'body' = 'outside';
+  #isProven = false;
 
   constructor(script: Script) {
     this.#script = script;
@@ -37,23 +41,27 @@ export class DumpEnd implements Observer {
   see(part: Uint8Array): void {
     if (part[0] === undefined || !'-/Ss'.includes(String.fromCharCode(part[0]))) return;
     const text = textOf(part.subarray(0, 80));
-    this.#isCompact ||= SIGN.test(text);
+    this.#isProven ||= PROOF.test(text);
+    if (this.#part === 'outside' && SIGN.test(text)) this.#part = 'compact';
     for (const mark of MARKS) {
       if (mark.end.test(text)) {
         this.#open.delete(mark);
-        this.#isCompact = false;
+        [this.#part, this.#isProven] = ['outside', false];
       } else if (mark.opening.test(text)) {
         if (this.#open.has(mark)) this.#abandoned ??= mark.line;
         this.#open.add(mark);
+        this.#part = 'body';
       }
     }
   }
 
-  /** @throws Error unless the statement may be one that someone has appended. */
+  /** @throws Error unless the statement may be one that someone has written. */
   seeUnterminated(sql: Uint8Array): void {
     const isDumped =
-      this.#isCompact && this.#script.bytes.at(-1) !== LF && DUMPED.test(textOf(sql));
-    if (this.#open.size > 0 || isDumped) throw cutDumpError('it', 'a statement');
+      this.#part === 'compact' && this.#script.bytes.at(-1) !== LF && DUMPED.test(textOf(sql));
+    if (this.#isProven && (isDumped || this.#part === 'body'))
+      throw cutDumpError('it', 'a statement');
+    if (isDumped) warnOfOpenStatement(this.#script);
   }
 
   /** Warns if a dump only lacks its closing line. */

@@ -7,7 +7,7 @@ import { decoded, failureOf, stepsOf, type Source, type Step } from '../shared/s
 import { serverWarnings, type ServerWarning } from '../shared/warnings.ts';
 import { DumpEnd } from './dump-end.ts';
 import { inSession, MariaDBError, type Login, type Session } from './protocol.ts';
-import { runScript } from './script.ts';
+import { COUNTS_ROWS, runScript } from './script.ts';
 import { lineOf, newClientState } from './statements.ts';
 
 /** The remedies for what commonly goes wrong with a file from elsewhere, by the error's number. */
@@ -25,9 +25,6 @@ const MAX_DEPTH = 32;
 /** What MariaDB refuses in a transaction, and `source`, which may hide it. DDL merely commits. */
 const NEEDS_NO_TRANSACTION =
   /\b(set\s+transaction|xa\s+(start|begin)|(sql_log_bin|binlog_\w+|gtid_\w+|skip_\w*replication|(tx|transaction)_isolation|\w*read_only)\s*:?=|(start|stop)\s+(slave|replica))|^[ \t]*(source[ \t].*\.sql|\\\.)/im;
-
-/** The functions whose results `SHOW WARNINGS` would change. */
-const COUNTS_ROWS = /\b(row_count|found_rows)\s*\(|=\s*row_count\b/i;
 
 /** An error that names its file. Its cause is the original one. */
 class ScriptError extends Error {}

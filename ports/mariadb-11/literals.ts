@@ -20,11 +20,11 @@ const bytes = (text: string): string => `X'${Buffer.from(text).toString('hex')}'
 
 const hexadecimal = (text: string): string => `_utf8mb4 ${bytes(text)}`;
 
-export const literalOf = (text: string): string =>
-  text.includes('\\') ? ` ${hexadecimal(text)}` : quoted(text);
-
 /** The characters that utf8mb3 lacks. */
 const SUPPLEMENTARY = /[\u{10000}-\u{10ffff}]/u;
+
+/** What latin1, which is Windows-1252, lacks. */
+const NOT_LATIN1 = /[^\0-\x7f\xa0-\xff€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ]/;
 
 /**
  * Returns SQL whose value in that place is the text.
@@ -33,22 +33,15 @@ const SUPPLEMENTARY = /[\u{10000}-\u{10ffff}]/u;
  * @throws TypeError if the server would store something else.
  */
 export function sqlOf(text: string, placeholder: Placeholder, isCompact: boolean): string {
-  const { kind, charset, mayNullify } = placeholder;
-  if (kind === 'table comment' && text.includes('\0'))
-    throw new TypeError('MariaDB cannot store NUL in this comment; remove it');
-  const isComment = kind === 'comment' || kind === 'table comment';
-  if (isComment && SUPPLEMENTARY.test(text))
-    throw new TypeError('MariaDB cannot store a character above U+FFFF in a comment; remove it');
-  const isMisread = !isReadAsUtf8(text, charset);
-  if (isComment || kind === 'token') {
-    if (isMisread && charset !== undefined)
-      throw new TypeError(
-        `MariaDB would read a parameter as ${charset}; run SET NAMES utf8mb4 before its statement`,
-      );
+  const { kind, client, connection, nullifies } = placeholder;
+  const hasBackslash = text.includes('\\');
+  if (kind !== 'value' && kind !== 'constant' && kind !== 'table' && kind !== 'view') {
+    checkQuotable(text, placeholder);
     // With a backslash there is no safe form, and the server refuses this one.
-    return literalOf(text);
+    return hasBackslash ? ` ${hexadecimal(text)}` : quoted(text);
   }
-  if (!text.includes('\\') && !isMisread && (text !== '' || !mayNullify)) return quoted(text);
+  const isMisread = !hasSameBytes(text, client) || !hasSameBytes(text, connection);
+  if (!hasBackslash && !isMisread && (text !== '' || nullifies === false)) return quoted(text);
   // The server prints a literal with `_utf8mb4` into a table's definition without escaping it, and into a view's
   // without regard to the client's character set. It prints mere bytes as hexadecimal.
   if (kind === 'table' || (kind === 'view' && isMisread))
@@ -57,15 +50,42 @@ export function sqlOf(text: string, placeholder: Placeholder, isCompact: boolean
   return ` ${isLong ? compactOf(text) : hexadecimal(text)}`;
 }
 
-function isReadAsUtf8(text: string, charset: string | undefined): boolean {
+/** @throws TypeError if the text is known to change between quotes, in a place that takes no other form. */
+function checkQuotable(text: string, { kind, client, connection, nullifies }: Placeholder): void {
+  if (kind === 'table comment' && text.includes('\0'))
+    throw new TypeError('MariaDB cannot store NUL in this comment; remove it');
+  if (kind.endsWith('comment') && SUPPLEMENTARY.test(text))
+    throw new TypeError('MariaDB cannot store a character above U+FFFF in a comment; remove it');
+  if (kind === 'prefixed' && text === '' && nullifies === true)
+    throw new TypeError(
+      'MariaDB would read an empty parameter as NULL; remove the N or the character set before its ?',
+    );
+  if (kind === 'prefixed' || kind === 'verbatim') return;
+  const isMisread = client !== undefined && !hasSameBytes(text, client);
+  if (isMisread || (kind === 'member' && connection !== undefined && !fits(text, connection)))
+    throw new TypeError(
+      `MariaDB would read a parameter as ${isMisread ? client : connection}; run SET NAMES utf8mb4 before its statement`,
+    );
+}
+
+/** Whether a character set encodes the text as UTF-8 does. An unknown one is taken to include ASCII. */
+function hasSameBytes(text: string, charset = 'ascii'): boolean {
   if (charset === 'utf8mb4') return true;
-  if (charset?.startsWith('utf8')) return !SUPPLEMENTARY.test(text);
+  if (charset.startsWith('utf8')) return !SUPPLEMENTARY.test(text);
+  if (/^(ucs2|utf)/.test(charset)) return text === '';
   // swe7 has letters in place of some of ASCII's punctuation.
   return !(charset === 'swe7' ? /[@[-^`{-\uffff]/ : /[\x80-\uffff]/).test(text);
 }
 
+/** Whether the text is known to survive a conversion to a character set. */
+function fits(text: string, charset: string): boolean {
+  if (charset === 'latin1') return !NOT_LATIN1.test(text);
+  if (charset === 'ucs2') return !SUPPLEMENTARY.test(text);
+  return /^utf(16|32)/.test(charset) || hasSameBytes(text, charset);
+}
+
 /** Returns an expression of about the text's size. It fits in fewer places than a literal. */
-export function compactOf(text: string): string {
+function compactOf(text: string): string {
   const pieces = Array.from(piecesOf(text), ([piece, standIn]) => {
     const replaced = quoted(piece.replaceAll('\\', () => standIn));
     return `REPLACE(_utf8mb4${replaced},${hexadecimal(standIn)},${hexadecimal('\\')})`;

@@ -2,7 +2,7 @@
 import { escape, format, raw, type SqlValue } from 'sql-escaper';
 import { bufferOf, isDate, isoOf, textOfObject } from '../shared/client/values.ts';
 import { sqlOf } from './literals.ts';
-import { placeholdersOf, type Placeholder, type Settings } from './placeholders.ts';
+import { placeholdersOf, type Settings } from './placeholders.ts';
 
 /** Writes text as SQL. */
 type Quote = (text: string) => string;
@@ -32,16 +32,12 @@ function formatted(
   settings: Settings,
   isCompact: boolean,
 ): string {
-  const usual: Placeholder = { ...settings, kind: 'value' };
-  // Most calls are one statement that defines nothing.
-  const isUsual =
-    settings.charset === 'utf8mb4' && !settings.mayNullify && !/\b(create|alter)\b|;/i.test(sql);
-  const placeholders = isUsual ? [] : placeholdersOf(sql, settings);
+  const placeholderAt = placeholdersOf(sql, params, settings);
   const unused = new Set(params.keys());
   const values = Array.from(params, (value, index) => ({
     toSqlString() {
       unused.delete(index);
-      const quote: Quote = (text) => sqlOf(text, placeholders[index] ?? usual, isCompact);
+      const quote: Quote = (text) => sqlOf(text, placeholderAt(index), isCompact);
       return escape(parameterOf(value, quote), true, 'Z', settings);
     },
   }));

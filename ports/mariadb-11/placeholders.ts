@@ -2,31 +2,32 @@
  * Finds out how the server will read the value of each `?`. The answer only chooses among forms that no `sql_mode`
  * or character set turns into SQL, so a wrong one cannot make a value run.
  */
-
-/** How a session reads a string between quotes. */
-export interface Reading {
-  /** The name of its character set, or `undefined` if only the server knows. */
-  readonly charset: string | undefined;
-  /** Whether `sql_mode` may have `EMPTY_STRING_IS_NULL`. */
-  readonly mayNullify: boolean;
-}
+import { MAY_CHANGE_READING, readingAfter, type Reading } from './reading.ts';
+import { quotedToken, tokensOf, type Quoting } from './tokens.ts';
 
 /** The settings of a session before a call. */
-export interface Settings extends Reading {
-  readonly ansiQuotes: boolean;
-  readonly noBackslashEscapes: boolean;
-}
+export interface Settings extends Reading, Quoting {}
 
 /** The place of a `?`. */
 export interface Placeholder extends Reading {
   /**
    * - `table`, `view`: an expression that the server prints into that definition, and parses again
    * - `constant`: a value of a definition that the server stores as a value
-   * - `table comment`, `comment`, `token`: the grammar takes nothing but a string between quotes. The first
-   *   includes the comments of indexes and partitions.
+   *
+   * In the other places except `value`, the grammar takes nothing but a string between quotes:
+   * - `table comment`, `comment`: the first includes the comments of indexes and partitions
+   * - `member`: of an `ENUM` or a `SET`
+   * - `prefixed`: after `N` or the name of a character set
+   * - `verbatim`: the server does not convert it, or does not store it
+   * - `token`: any other
    */
-  readonly kind: 'value' | 'table' | 'view' | 'constant' | 'table comment' | 'comment' | 'token';
+  readonly kind:
+    | ('value' | 'table' | 'view' | 'constant')
+    | ('table comment' | 'comment' | 'member' | 'prefixed' | 'verbatim' | 'token');
 }
+
+/** The number of an executable comment may touch the word. */
+const MAY_DEFINE = /(?<![a-z_])(create|alter)\b/i;
 
 /** The most tokens before a `?` that say something about it. */
 const TAIL = 24;
@@ -45,60 +46,60 @@ const ALTERS_COMMENT = / (table \S+( \. \S+)?|,) comment$| comment =$/;
 const STORED_DEFAULT = / (var)?(char|binary) \( \d{1,4} \)[^,()]* default$/;
 
 const TAKES_TOKENS =
-  /^(show|xa|grant|revoke|change|load|(create|alter|drop|rename|set)( or replace)? (user|role|password|server)) /;
-const BEFORE_TOKEN = / (by|as|separator|outfile|dumpfile|path|date|time|timestamp|@)$/;
+  /^(xa|grant|revoke|change|(create|alter|drop|rename|set)( or replace)? (user|role|password|server)) /;
+const BEFORE_TOKEN =
+  / (by|as|separator|(in|out|dump)file|path|date|time|timestamp|@|names|set|collate)$/;
 
-const SETS_CHARSET =
-  /(?:^set|,) (names|charset|char(?:acter)? set|(?:\S+ ){0,4}?(?:character_set_client|(?:character_set|collation)_connection)(?: :)? =) (\S+)/g;
+const STORES_NO_TOKENS = /^(select|show|load|xa) /;
+const BEFORE_VERBATIM = / (by|password \()$/;
 
-/** Returns the placeholders in order. */
-export function placeholdersOf(sql: string, settings: Settings): Placeholder[] {
+/** The beginning of a compound statement, whose semicolons do not end it, or of one that wraps another. */
+const COMPOUND = /^(if|case|loop|while|repeat|for|declare|\S+ :|set statement) /;
+
+/** Returns a function that gives the place of the parameter with an index. */
+export function placeholdersOf(
+  sql: string,
+  params: readonly unknown[],
+  settings: Settings,
+): (index: number) => Placeholder {
+  const usual: Placeholder = { ...settings, kind: 'value' };
+  const isUtf8 = settings.client === 'utf8mb4' && settings.connection === 'utf8mb4';
+  const isUsual = isUtf8 && settings.nullifies === false && !MAY_CHANGE_READING.test(sql);
+  // In most calls, a string has the same form in every place.
+  if (isUsual && !MAY_DEFINE.test(sql)) return () => usual;
   const placeholders: Placeholder[] = [];
   let reading: Reading = settings;
   let statement = new Statement();
-  for (const token of tokensOf(sql, settings)) {
-    if (token === '?') placeholders.push({ ...reading, kind: statement.kind });
-    if (token === ';') [reading, statement] = [statement.after(reading), new Statement()];
-    else statement.add(token);
+  let isNested = false;
+  for (const { token } of tokensOf(sql, settings)) {
+    if (token === '?') {
+      const value = params[placeholders.length];
+      placeholders.push({ ...reading, kind: statement.kind });
+      statement.add(typeof value === 'string' ? quotedToken(value) : token);
+    } else if (token === ';') {
+      isNested ||= statement.isCompound;
+      reading = readingAfter(statement.tokens, reading, isNested);
+      statement = new Statement();
+    } else statement.add(token);
   }
-  return placeholders;
-}
-
-/** Yields words in lower case, and other characters. What is quoted keeps its first quote, and at most one word. */
-function* tokensOf(sql: string, { ansiQuotes, noBackslashEscapes }: Settings): Generator<string> {
-  const quoted = (quote: string, hasEscapes: boolean): string =>
-    hasEscapes
-      ? String.raw`${quote}[^${quote}\\]*(?:\\[^][^${quote}\\]*)*${quote}`
-      : `${quote}[^${quote}]*${quote}`;
-  const strings = [
-    quoted("'", !noBackslashEscapes),
-    quoted('"', !noBackslashEscapes && !ansiQuotes),
-    quoted('`', false),
-  ];
-  // A comment with an exclamation mark is SQL.
-  const skipped = String.raw`(?:#|--(?![!-~\x80-\uffff]))[^\n]*|/\*M?!\d*|/\*[^]*?\*/|\*/`;
-  const form = String.raw`(${strings.join('|')})|${skipped}|([\w$\x80-\uffff]+|\?+|\S)`;
-  for (const [, string, other] of sql.matchAll(new RegExp(form, 'g'))) {
-    const token = string === undefined ? other : `'${/^.(\w{1,64}).$/.exec(string)?.[1] ?? ''}`;
-    if (token !== undefined) yield token.toLowerCase();
-  }
+  return (index) => placeholders[index] ?? usual;
 }
 
 /** The beginning of a statement. */
 class Statement {
-  readonly #tokens: string[] = [];
+  readonly tokens: string[] = [];
   /** What opens each pending parenthesis, such as `enum`. */
   readonly #openers: string[] = [];
   #part: 'other' | 'table' | 'partitions' | 'view' = 'other';
 
   add(token: string): void {
-    const previous = this.#tokens.at(-1) ?? '';
-    this.#tokens.push(token);
+    const previous = this.tokens.at(-1) ?? '';
+    this.tokens.push(token);
     if (token === '(') this.#openers.push(previous);
     else if (token === ')') this.#openers.pop();
     else if (token === 'table' && TABLE.test(this.#tail)) this.#part = 'table';
     else if (this.#part === 'other') {
-      if (token === 'view' && this.#isDefinition) this.#part = 'view';
+      if (token === 'view' && / (create|alter) /.test(this.#tail)) this.#part = 'view';
     } else if (this.#part !== 'view') {
       // These words are reserved, and no expression of a table's definition can have them.
       if (token === 'select') this.#part = 'other';
@@ -106,46 +107,36 @@ class Statement {
     }
   }
 
+  get isCompound(): boolean {
+    const { tokens } = this;
+    return COMPOUND.test(this.#head) || (tokens.includes('begin') && tokens.length > 2);
+  }
+
   /** The kind of a placeholder that comes next. */
   get kind(): Placeholder['kind'] {
-    const [tail, part] = [this.#tail, this.#part];
+    const [head, tail, part] = [this.#head, this.#tail, this.#part];
     const isOutside = part === 'table' && this.#openers.length === 0;
-    const option = this.#tokens[0] === 'create' ? COMMENT : ALTERS_COMMENT;
+    const option = this.tokens[0] === 'create' ? COMMENT : ALTERS_COMMENT;
     const isOfTable = part === 'partitions' ? COMMENT.test(tail) : isOutside && option.test(tail);
     if (isOfTable || INDEX_COMMENT.test(tail)) return 'table comment';
-    const isOption = DATABASE.test(this.#head);
-    if (tail.endsWith(' comment') || (isOption && tail.endsWith(' comment ='))) return 'comment';
-    const isMember = /^(enum|set)$/.test(this.#openers.at(-1) ?? '');
-    if (isMember || BEFORE_TOKEN.test(tail) || TAKES_TOKENS.test(this.#head)) return 'token';
+    if (tail.endsWith(' comment') || (DATABASE.test(head) && tail.endsWith(' comment =')))
+      return 'comment';
+    if (/ (n|_\w+)$/.test(tail)) return 'prefixed';
+    if (/^(enum|set)$/.test(this.#openers.at(-1) ?? '')) return 'member';
+    // Outside parentheses, a table's definition has only options, and defaults.
+    const isOption = isOutside && !tail.endsWith(' default') && !this.tokens.includes('case');
+    const isPattern = head.startsWith('show ') && !this.tokens.includes('where');
+    if (isOption || isPattern || BEFORE_TOKEN.test(tail) || TAKES_TOKENS.test(head))
+      return STORES_NO_TOKENS.test(head) || BEFORE_VERBATIM.test(tail) ? 'verbatim' : 'token';
     if (part === 'partitions' || (part === 'table' && STORED_DEFAULT.test(tail))) return 'constant';
     return part === 'other' ? 'value' : part;
   }
 
-  /** How the session reads strings once the whole statement has run. */
-  after(before: Reading): Reading {
-    if (this.#tokens.includes('execute')) return { charset: undefined, mayNullify: true };
-    if (this.#tokens[0] !== 'set') return before;
-    const code = this.#tokens.join(' ').replaceAll("'", '');
-    let { charset } = before;
-    for (const [, setting = '', value = ''] of code.matchAll(SETS_CHARSET)) {
-      const [name] = /^(?!default|binary)[a-z][a-z\d]+/.exec(value) ?? [];
-      // Only NAMES sets both the client's and the connection's. The other one may be anything.
-      const isOtherUtf8 = setting.endsWith('=') && charset === 'utf8mb4';
-      const isKnown = setting === 'names' || isOtherUtf8 || name?.startsWith('utf8') === false;
-      charset = isKnown ? name : undefined;
-    }
-    return { charset, mayNullify: before.mayNullify || code.includes('sql_mode') };
-  }
-
-  get #isDefinition(): boolean {
-    return /^(create|alter)$/.test(this.#tokens[0] ?? '');
-  }
-
   get #head(): string {
-    return `${this.#tokens.slice(0, 4).join(' ')} `;
+    return `${this.tokens.slice(0, 4).join(' ')} `;
   }
 
   get #tail(): string {
-    return ` ${this.#tokens.slice(-TAIL).join(' ')}`;
+    return ` ${this.tokens.slice(-TAIL).join(' ')}`;
   }
 }

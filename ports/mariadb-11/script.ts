@@ -8,6 +8,9 @@ const [DUPLICATE_KEY, SYNTAX_ERROR] = [1062, 1064];
 /** The group is the table's database, if the statement names it. */
 const INSERTS_ZONE_NAME = /^INSERT\s+(?:INTO\s*)?([`"]?mysql[`"]?\s*\.\s*)?[`"]?time_zone_name\b/i;
 
+/** The functions whose results a query of the client's own would change. */
+export const COUNTS_ROWS = /\b(row_count|found_rows)\s*\(|=\s*row_count\b/i;
+
 /** How a script is run. */
 export interface RunOptions extends ScriptOptions {
   /** Runs the file of a `source` command. */

@@ -1,13 +1,19 @@
 /** Checks that a plain dump of pg_dump or pg_dumpall has its end. */
 import { cutDumpError, warnOfOpenDump } from '../shared/cut-dumps.ts';
-import { searchable, SEARCHED_BYTES } from '../shared/lines.ts';
+import { LF, searchable, SEARCHED_BYTES } from '../shared/lines.ts';
 import type { Script } from '../shared/places.ts';
-import { outlineOf } from './psql-commands.ts';
+import { outlineOf, type Outline } from './psql-commands.ts';
 
 const TITLE = '-- PostgreSQL database ';
 
 /** The first and the last comment of a dump. That of a cluster contains one for each database. */
 const MARK = /^-- PostgreSQL database (?:cluster )?dump(?= complete$|$)/;
+
+const CLOSING_BLOCK =
+  /\n--\r?\n-- PostgreSQL database (cluster )?dump complete\r?\n--\s*(\n\\unrestrict \w+\s*)?$/;
+
+/** More than the closing block takes. */
+const END_BYTES = 4096;
 
 /**
  * Warns of a dump that only lacks its closing comment. Other SQL may precede or follow a dump.
@@ -16,32 +22,45 @@ const MARK = /^-- PostgreSQL database (?:cluster )?dump(?= complete$|$)/;
  */
 export function checkDumpEnd(script: Script, name: string): void {
   const { bytes } = script;
-  const text = searchable(bytes);
+  const end = searchable(bytes.subarray(-END_BYTES));
   const warn = (opening: string): void => warnOfOpenDump(script, `${opening} complete`);
-  const lastLine = /^--\r?\n(-- P.*)$/.exec(text)?.[1];
-  if (lastLine && ['dump', 'cluster dump'].some((end) => (TITLE + end).startsWith(lastLine)))
+  const lastLine = bytes.length < END_BYTES ? /^--\r?\n(-- P.*)$/.exec(end)?.[1] : undefined;
+  if (lastLine && ['dump', 'cluster dump'].some((each) => (TITLE + each).startsWith(lastLine)))
     warn(`${TITLE}dump`);
-  if (!text.includes(TITLE)) return;
-  const { comments, unfinished } = outlineOf(text, TITLE);
   const open = new Set<string>();
   let abandoned: string | undefined;
-  for (const comment of comments) {
-    const [opening] = MARK.exec(comment) ?? [];
-    if (opening === undefined) continue;
-    if (opening !== comment) open.delete(opening);
-    else if (open.has(opening)) abandoned = opening;
-    else open.add(opening);
+  let unfinished: Outline['unfinished'];
+  for (const outline of outlinesOf(bytes)) {
+    ({ unfinished } = outline);
+    for (const comment of outline.comments) {
+      const [opening] = MARK.exec(comment) ?? [];
+      if (opening === undefined) continue;
+      if (opening !== comment) open.delete(opening);
+      else if (open.has(opening)) abandoned = opening;
+      else open.add(opening);
+    }
   }
   const [outermost] = open;
-  if (bytes.length > SEARCHED_BYTES) {
-    // The text lacks the end, so only the closing comment can be looked for.
-    const end = searchable(
-      bytes.subarray(Math.max(SEARCHED_BYTES - 100, bytes.length - SEARCHED_BYTES)),
-    );
-    if (outermost !== undefined && !end.includes(`${outermost} complete`)) warn(outermost);
-    return;
+  if (outermost !== undefined && unfinished !== undefined) {
+    // The outline can misread an edited dump, for example one without standard_conforming_strings.
+    if (CLOSING_BLOCK.test(end)) return;
+    throw cutDumpError(name, unfinished);
   }
-  if (outermost !== undefined && unfinished !== undefined) throw cutDumpError(name, unfinished);
   const lacking = outermost ?? abandoned;
   if (lacking !== undefined) warn(lacking);
+}
+
+/** Outlines a dump in pieces of whole lines, since it may not fit into a string. Yields nothing for other SQL. */
+function* outlinesOf(bytes: Uint8Array): Generator<Outline> {
+  for (let start = 0, pending = ''; start < bytes.length;) {
+    let piece = bytes.subarray(start, start + SEARCHED_BYTES);
+    if (start + piece.length < bytes.length)
+      piece = piece.subarray(0, piece.lastIndexOf(LF) + 1 || piece.length);
+    const text = searchable(piece);
+    if (start === 0 && !text.includes(TITLE)) return;
+    const outline = outlineOf(pending + text, TITLE);
+    yield outline;
+    ({ pending } = outline);
+    start += piece.length;
+  }
 }

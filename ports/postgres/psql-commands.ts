@@ -9,7 +9,7 @@ export interface Command {
 
 /** The start of a comment, a quoted text, data for COPY, or a command. */
 const OPENING =
-  /--|\/\*|["']|(?<![\w$])(?:e'|\$(?:[^\0-@[-^`{-\x7f][^\0-/:-@[-^`{-\x7f]*)?\$|copy\s(?:"[^"]*"|[^;"]){1,100000}?\sfrom\s+stdin\b)|\\[^;:]/gi;
+  /--|\/\*|["']|(?<![\w$])(?:e'|\$(?:[^\0-@[-^`{-\x7f][^\0-/:-@[-^`{-\x7f]*)?\$|copy\s[^;]{1,100000}?\sfrom\s+stdin\b)|\\[^;:]/gi;
 
 /** A command ends with its line, or at a backslash outside quotes. `\copy` always has the whole line. */
 const COMMAND =
@@ -58,27 +58,37 @@ export function codeOf(script: string): string {
 export interface Outline {
   /** The comments that begin with the prefix. */
   readonly comments: string[];
-  /** What the script ends inside. */
+  /** What the text ends inside. */
   readonly unfinished: 'a statement' | 'the data of a COPY' | undefined;
+  /** Short SQL that ends inside the same, to precede the script's next line. */
+  readonly pending: string;
 }
+
+/** pg_dump's `COPY`, whose quoted names may have semicolons. */
+const DUMPED_COPY = /(?<![\w$])copy (?:"[^"]*"|[^;"]){1,100000}? from stdin;/;
 
 export function outlineOf(text: string, prefix: string): Outline {
   // With this, only what is unfinished reaches the end.
   const script = `${text}\n `;
-  const opening = new RegExp(OPENING);
+  const opening = new RegExp(`${DUMPED_COPY.source}|${OPENING.source}`, OPENING.flags);
   const comments: string[] = [];
   let isInStatement = false;
   for (let at = 0; ; at = opening.lastIndex) {
     const match = opening.exec(script);
     const code = script.slice(at, match?.index).trimEnd();
     if (code !== '') isInStatement = !code.endsWith(';');
-    if (match === null) return { comments, unfinished: isInStatement ? 'a statement' : undefined };
+    if (match === null)
+      return isInStatement
+        ? { comments, unfinished: 'a statement', pending: '_\n' }
+        : { comments, unfinished: undefined, pending: '' };
     const [found] = match;
     const command = found.startsWith('\\') ? commandAt(script, match.index) : undefined;
     const end = (opening.lastIndex = command?.end ?? endOf(found, script, opening.lastIndex));
     const isCopy = command?.name === 'copy' || /^c/i.test(found);
     if (end === script.length)
-      return { comments, unfinished: isCopy ? 'the data of a COPY' : 'a statement' };
+      return isCopy
+        ? { comments, unfinished: 'the data of a COPY', pending: 'COPY _ FROM stdin;\n' }
+        : { comments, unfinished: 'a statement', pending: `${found}\n` };
     // A command without the end of its line may have lost a part of its argument.
     if (command !== undefined) isInStatement = end === text.length;
     else if (!/^[-/]/.test(found)) isInStatement = !isCopy;

@@ -14,3 +14,10 @@ export function warnOfOpenDump({ place, bytes }: Script, closing: string): void 
     `${place.name} (${bytes.length} bytes) is a dump without its closing line "${closing}", so it may be incomplete; copy or make the dump again, or add that line`,
   );
 }
+
+/** For a script that only resembles a dump, and may as well lack its last semicolon. */
+export function warnOfOpenStatement({ place, bytes }: Script): void {
+  warnOnce(
+    `${place.name} (${bytes.length} bytes) looks like a dump that ends inside a statement, so it may be incomplete; copy or make the dump again, or add the last semicolon`,
+  );
+}

@@ -65,6 +65,17 @@ test('SQL after a dump needs no last semicolon', (t) => {
       assert.equal(check(dump + rest), 'loads');
 });
 
+test('a script that may be complete only gets a warning without its last semicolon', (t) => {
+  const check = checker(t);
+  const insert = "INSERT INTO `t` VALUES ('a'),('b')";
+  for (const before of [
+    usual.slice(0, usual.lastIndexOf('-- Dump completed')),
+    "/*!40101 SET @OLD_SQL_MODE=@@SQL_MODE, SQL_MODE='' */;\n",
+    compact.slice(compact.indexOf('/*!40101 SET @saved_cs_client')),
+  ])
+    assert.equal(check(before + insert), 'warns');
+});
+
 test('init refuses a dump that ends after a row, and warns of one without its closing comment', async (t) => {
   for (const dump of [usual, bare, compact]) {
     const init = new File([dump.slice(0, dump.indexOf(",\n('\\n"))], 'a.sql');

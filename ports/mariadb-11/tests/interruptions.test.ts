@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { Wire } from '../../shared/client/wire.ts';
+import { wasCutShort } from '../interruptions.ts';
 import { Client } from '../protocol.ts';
 import { loadPackage } from './testing.ts';
 
@@ -39,6 +40,10 @@ await holder.query("DO GET_LOCK('job', 0)");
 for (const sql of [
   "SELECT GET_LOCK('job', 600)",
   "SELECT COALESCE(GET_LOCK(CONCAT('j', 'ob'), 600), 1)",
+  "SELECT GET_LOCK('job', 600) IS TRUE",
+  "SELECT GET_LOCK(LOWER('JOB'), 600) <=> 1",
+  'SET @x = SLEEP(600)',
+  'SELECT SLEEP(600) INTO @x',
   "SELECT GET_LOCK('job', 600) INTO @held",
   "SELECT GET_LOCK('job', 600); SELECT 1",
   "DO GET_LOCK('job', 600)",
@@ -67,11 +72,24 @@ test('an aborted INSERT that has stored its row resolves', async () => {
   assert.equal((await holder.query('SELECT * FROM t'))?.length, 1);
 });
 
+test('a completed call is not taken for a wait because of its strings and comments', async () => {
+  const ask = async (sql: string) => (await holder.query(sql)) ?? [];
+  for (const sql of [
+    "CALL save('a benchmark (new)')",
+    `SELECT "get_lock('other', 1)" /* benchmark(1, 1) */`,
+    'CALL benchmark(1, 1)',
+    "DO '; 1';",
+  ]) {
+    const call = { sql, quoting: holder.sqlMode, hasWarnings: false };
+    assert.equal(await wasCutShort(call, [{ statement: sql, state: '' }], ask), false, sql);
+  }
+});
+
 test('a wait that races its signal has the lock exactly if it resolves', async () => {
   for (let turns = 0; turns < 40; turns++) {
     await holder.query("DO GET_LOCK('race', 600)");
-    const sql = `${turns % 2 ? 'DO' : 'SELECT'} GET_LOCK(?, 600)`;
-    const outcome = await aborted(sql, ['race'], async () => {
+    const sql = `${turns % 2 ? 'DO' : 'SELECT'} GET_LOCK(CONCAT('r', ?), 600)`;
+    const outcome = await aborted(sql, ['ace'], async () => {
       for (let turn = 0; turn < turns ** 2; turn++) await setImmediate();
       await holder.query("DO RELEASE_LOCK('race')");
     });

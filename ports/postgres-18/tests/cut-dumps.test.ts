@@ -5,6 +5,8 @@ import { gzipSync } from 'node:zlib';
 import { ServerProject } from '../../../release/servers/packed.ts';
 import { linesOf } from '../../../tests/support/mistakes.ts';
 import { checkDumpEnd } from '../../postgres/dump-end.ts';
+import { commandsOf } from '../../postgres/psql-commands.ts';
+import { SEARCHED_BYTES } from '../../shared/lines.ts';
 import { unnamedPlace } from '../../shared/places.ts';
 import type * as Postgres from '../server.ts';
 
@@ -89,6 +91,35 @@ test('SQL around a dump, and without one, needs no last semicolon', (t) => {
   assert.equal(check(`SELECT $$\n${open}$$`), 'loads');
   assert.equal(check(`${open}\n${inserts}SELECT 1`), 'warns');
   assert.equal(check(`${inserts}${copies.slice(0, copies.indexOf('é'))}`), 'refuses');
+});
+
+test('a dump that is too long for a string is checked to its end', (t) => {
+  const check = checker(t);
+  const lines = Buffer.alloc(SEARCHED_BYTES, `${'x'.repeat(9999)}\n`);
+  for (const dump of [copies, inserts]) {
+    const at = dump.indexOf('é');
+    const upTo = (end: number): Buffer =>
+      Buffer.concat([Buffer.from(dump.slice(0, at)), lines, Buffer.from(dump.slice(at, end))]);
+    assert.equal(check(upTo(at + 1)), 'refuses');
+    assert.equal(check(upTo(dump.lastIndexOf(CLOSING))), 'warns');
+    assert.equal(check(upTo(dump.length)), 'loads');
+  }
+});
+
+test('an edited dump that has its closing block loads', async () => {
+  for (const edit of [
+    String.raw`SET standard_conforming_strings = off; SET escape_string_warning = off;
+      INSERT INTO public."no;tes" VALUES ('a\'b');`,
+    'COPY public."no;tes" /* a 5" disk; */ FROM stdin;\n$a$\n\\.',
+  ]) {
+    const init = copies.replace(/^--\n-- .* complete\n--\n\n\\/m, (block) => `${edit}\n${block}`);
+    await using server = await start({ init });
+    assert.equal((await server.query('TABLE "no;tes"')).rowCount, 5);
+  }
+});
+
+test('a quote in a comment of COPY does not turn its data into commands', () => {
+  assert.deepEqual([...commandsOf('COPY t /* 5" */ FROM stdin;\n\\N\n\\.\n')], []);
 });
 
 test('init refuses a cut dump in each of its forms', async () => {

@@ -100,7 +100,8 @@ test('two new tabs migrate once beside an old one, stay current, and replace the
   await shows(last, 'firstsecondthirdunheard');
 });
 
-const ROLES = `CREATE ROLE "Read'er" NOINHERIT; CREATE ROLE ada LOGIN BYPASSRLS PASSWORD 'secret';
+const ROLES = `CREATE ROLE "Read'er" NOINHERIT;
+  CREATE ROLE ada LOGIN BYPASSRLS REPLICATION CONNECTION LIMIT 3 VALID UNTIL '2100-01-02' PASSWORD 'secret';
   GRANT "Read'er" TO ada WITH SET false; GRANT pg_monitor TO ada; ALTER TABLE notes OWNER TO ada;
   GRANT SELECT ON notes TO "Read'er"; CREATE POLICY own ON notes TO "Read'er" USING (true);
   INSERT INTO notes VALUES ('keep me')`;
@@ -129,14 +130,29 @@ test('the rescue keeps roles, and keeps the disk if the dump does not load', asy
     `rescue = await load.rescue(); dump = await rescue.dumpWhatMatters();
     const [text, errors] = [await dump.text(), []];
     for (const bad of [text.replace(/^CREATE ROLE ada.*/m, ''), text.slice(0, text.indexOf('COPY public.notes')), '',
-      text.replaceAll('notes', 'other')])
+      text.replaceAll('notes', 'other'), text.replace('keep me\\n', '')])
       errors.push(await rescue.replaceDisk(new File([bad], 'bad.sql')).catch(String));
     return errors.join()`,
   );
-  assert.match(String(errors), /"ada" does not.*incomplete.*incomplete.*"notes" does not/s);
+  assert.match(
+    String(errors),
+    /"ada" does not.*incomplete.*incomplete.*"notes" does not.*no notes/s,
+  );
   assert.equal(await stateOfDisk(), before);
   await run(tab, 'await rescue.replaceDisk(dump)');
   assert.equal(await stateOfDisk(), before);
+
+  // The visitor can save even a dump that does not load.
+  const saved = await run(
+    await open(1),
+    `const { server } = await load.db();
+    await server.query(\`CREATE FUNCTION ok() RETURNS bool RETURN true; ALTER TABLE notes ADD CHECK (ok());
+      CREATE OR REPLACE FUNCTION ok() RETURNS bool RETURN false\`).finally(() => server.stop());
+    const { dumpWhatMatters, replaceDisk } = await load.rescue();
+    const dump = await dumpWhatMatters();
+    return await replaceDisk(dump).catch(String) + await dump.text()`,
+  );
+  assert.match(String(saved), /violates check constraint.*keep me/s);
 });
 
 test('an exported file replaces the data of all tabs, unless it is cut', async (t) => {
