@@ -159,7 +159,7 @@ test('a parameter keeps its value however the settings were changed', async () =
     for (const isSameCall of [true, false]) {
       const own = await server.pool({ max: 1 });
       if (!isSameCall)
-        await own.query(change).catch((error: Error) => assert.match(error.message, /set back/));
+        await own.query(change).catch((error: unknown) => assert.match(String(error), /set back/));
       await own.query(`${isSameCall ? change : 'DO 1'}; ${store}; ${RESET}`, ['中', '', 'é']);
       await own.end();
       const stored = await valueOf("SELECT CONCAT(HEX(a), ',', HEX(b), ',', HEX(c)) FROM t");
@@ -204,7 +204,7 @@ test('another character set refuses no statement that stores the right value', a
     ['@character_set_client = 1', `${table}; INSERT INTO t VALUES (1)`],
     ['collation_connection = latin1_bin', `${table}; INSERT INTO t VALUES (1)`],
     ['NAMES latin1', 'SHOW TABLES LIKE ?'],
-  ]) {
+  ] as const) {
     await own.query(`SET ${change}; ${sql}; ${RESET}`, ['é']);
     assert.equal(await valueOf('SELECT a FROM t'), 'é', sql);
   }
