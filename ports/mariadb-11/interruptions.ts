@@ -1,6 +1,6 @@
 /**
- * Interrupts a statement, and finds out whether that has cut it short. `GET_LOCK`, `SLEEP` and `BENCHMARK` may just
- * return when they are killed, and `DO` turns the error into a warning.
+ * Interrupts a statement, and finds out whether that has cut it short. `GET_LOCK` and `BENCHMARK` just return when
+ * they are killed, and `DO` turns the error into a warning.
  */
 import { textOf } from 'backtab/server';
 import { rowsOf, type Client, type Row } from './protocol.ts';
@@ -52,7 +52,7 @@ export async function wasCutShort(
     const tokens = [...tokensOf(statement, quoting)];
     const first = tokens[0]?.token ?? '';
     if (WRITE.test(first)) continue;
-    if (state === 'User sleep' || firstArguments(tokens, 'benchmark').length > 0) return true;
+    if (firstArguments(tokens, 'benchmark').length > 0) return true;
     const names = firstArguments(tokens, 'get_lock');
     if (names.length > 0 && names.flat().every(({ token }) => CONSTANT.test(token))) {
       // The lock may have come between the look at the state and the kill.

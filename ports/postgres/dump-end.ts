@@ -10,7 +10,7 @@ const TITLE = '-- PostgreSQL database ';
 const MARK = /^-- PostgreSQL database (?:cluster )?dump(?= complete$|$)/;
 
 const CLOSING_BLOCK =
-  /\n--\r?\n-- PostgreSQL database (cluster )?dump complete\r?\n--\s*(\n\\unrestrict \w+\s*)?$/;
+  /\n--\r?\n(-- PostgreSQL database (?:cluster )?dump) complete\r?\n--\s*(\n\\unrestrict \w+\s*)?$/;
 
 /** More than the closing block takes. */
 const END_BYTES = 4096;
@@ -40,12 +40,12 @@ export function checkDumpEnd(script: Script, name: string): void {
       else open.add(opening);
     }
   }
+  // The outline can misread an edited dump, for example one without standard_conforming_strings.
+  const closed = CLOSING_BLOCK.exec(end)?.[1];
+  if (closed !== undefined) for (const each of [closed, `${TITLE}dump`]) open.delete(each);
   const [outermost] = open;
-  if (outermost !== undefined && unfinished !== undefined) {
-    // The outline can misread an edited dump, for example one without standard_conforming_strings.
-    if (CLOSING_BLOCK.test(end)) return;
+  if (outermost !== undefined && unfinished !== undefined && closed === undefined)
     throw cutDumpError(name, unfinished);
-  }
   const lacking = outermost ?? abandoned;
   if (lacking !== undefined) warn(lacking);
 }

@@ -71,8 +71,9 @@ for (const [name, dump] of Object.entries({
     const [titled, closed] = [bytes.indexOf(' dump') + 5, bytes.lastIndexOf('complete') + 8];
     for (let end = bytes.indexOf('P') + 1; end <= bytes.length; end++) {
       const isInside = end > titled && statements.some(([from, to]) => from < end && end < to);
-      const expected = end >= closed ? 'loads' : isInside ? 'refuses' : 'warns';
       const cut = bytes.subarray(0, end);
+      const isRefused = isInside && !/\\unrestrict \w+$/.test(cut.toString());
+      const expected = end >= closed ? 'loads' : isRefused ? 'refuses' : 'warns';
       assert.equal(check(cut), expected, JSON.stringify(cut.subarray(-60).toString()));
     }
   });
