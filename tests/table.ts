@@ -1044,6 +1044,7 @@ const ofPackages = [
     withRedis,
     slow('tests/browser/hosting/hosts', `${NODES} ${SERVERS}`),
     slow('tests/browser/hosting/bundled', `${NODES} ${SERVERS} ${PACKING}`),
+    slow('tests/browser/sharing/bundled-life', `shim/src/{page,sharing} ${PACKING}`),
   ),
   node(
     'hosting-firefox',
@@ -1092,7 +1093,7 @@ const ofPackages = [
   node(
     'sharing-firefox',
     { ...browsers, ports: ['redis'], env: { ...firefox, BACKTAB_ROUNDS: '20' } },
-    slow('tests/browser/sharing/!(database-life)', 'shim/src/sharing'),
+    slow('tests/browser/sharing/!(*-life)', 'shim/src/sharing'),
   ),
   ['redis', 'postgres-18', 'mariadb-11', 'valkey-9'].flatMap((port) =>
     node(
@@ -1100,8 +1101,15 @@ const ofPackages = [
       { needs, ports: [port], env: { BACKTAB_SERVER: port } },
       (port === 'redis' ? slow : release)(
         'tests/browser/sharing/database-life',
-        'shim/src/{server,sharing}',
+        'shim/src/{page,server,sharing}',
       ),
+    ),
+  ),
+  ['redis', 'postgres-18', 'mariadb-11', 'valkey-9'].flatMap((port) =>
+    node(
+      'full-server',
+      { ports: [port], env: { BACKTAB_SERVER: port } },
+      (port === 'redis' ? slow : release)('tests/nodejs/full-server', 'shim/src/server'),
     ),
   ),
   node(

@@ -79,6 +79,8 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
   },
   seeds: ['init', 'skipUnnumbered'],
   setUpKeys: ['init'],
+  imagesOf: ({ env }) =>
+    env?.['TZ'] === undefined ? [] : [assets.resources['zoneinfo.img'] ?? []].flat(),
 
   check(options) {
     if (options.from !== undefined && options.init !== undefined)
@@ -134,6 +136,7 @@ export const mariadb: Launcher<MariaDBOptions> = defineServer<MariaDBOptions>({
       fullDisk: {
         output: PAGE_NOT_WRITTEN,
         hangs: (line) => WAITS_FOR_SPACE.test(line) || PAGE_NOT_WRITTEN.test(line),
+        resumes: true,
       },
       // It listens early, and greets when it is ready. A refusal shows that too.
       probe: (connection) =>

@@ -5,6 +5,7 @@ import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type * as postgres from '../../ports/postgres/server.ts';
+import type * as redis from '../../ports/redis/server.ts';
 import { ServerProject } from '../../release/servers/packed.ts';
 import { until } from '../support/until.ts';
 
@@ -15,9 +16,11 @@ const entry = join(await project.install(server), 'node.js');
 const { start } = await project.load<typeof postgres>(server);
 
 const isPostgres = server.startsWith('postgres');
-const own = isPostgres ? [] : [server.startsWith('mariadb') ? 'aria' : 'rdb'];
+const isMariaDB = server.startsWith('mariadb');
+const own = isPostgres ? [] : isMariaDB ? ['Aria', 'MyISAM'] : ['rdb'];
 const cases = [
   ['disk', 'shared'],
+  ...(isPostgres ? [['directory', 'prefix']] : []),
   ...['plain', ...own].flatMap((variant) => ['disk', 'directory'].map((place) => [place, variant])),
 ];
 
@@ -41,10 +44,26 @@ if (isPostgres) {
     await using db = await start({ init: 'CREATE TABLE t AS SELECT 1 AS n' });
     await db.faults.fillDisk();
     await assert.rejects(db.query('CHECKPOINT'), /no space/i);
-    await assert.rejects(db.query('TABLE t'), /no space/i);
+    await until(() => /reinitializing[^]*(FATAL|PANIC): .*No space/.test(db.logs()));
+    const waiting = db.query('TABLE t');
     await db.faults.heal();
-    assert.deepEqual((await db.query('TABLE t')).rows, [{ n: 1 }]);
+    assert.deepEqual((await waiting).rows, [{ n: 1 }]);
   });
+
+  for (const prefix of ['%m: %u %d ', '%m']) {
+    const settings = { log_line_prefix: prefix, log_statement: 'all' };
+    test(`${server}: no statement ends it with the log prefix "${prefix}"`, async () => {
+      const directory = mkdtempSync(join(project.directory, 'data-'));
+      for (const place of [{}, { mounts: { '/data': { directory } } }]) {
+        await using db = await start({ settings, ...place });
+        for (const text of ['Quota exceeded', 'terminated; reinitializing: Quota exceeded']) {
+          await assert.rejects(db.query(`SELECT '${text}'::int`), { code: '22P02' });
+          await assert.rejects(db.query(`DO $$ BEGIN RAISE '${text}'; END $$`), { code: 'P0001' });
+        }
+        await db.query('SELECT 1');
+      }
+    });
+  }
 
   test(`${server}: it survives a failed statement, a quoted panic and another crash`, async () => {
     await using db = await start({ init: 'CREATE TABLE t AS SELECT 1 AS n' });
@@ -59,5 +78,29 @@ if (isPostgres) {
     await assert.rejects(db.query('SELECT crash(-8)'), { code: 'ERR_OUTCOME_UNKNOWN' });
     await until(() => db.logs().includes('reinitializing'));
     assert.deepEqual((await db.query('TABLE t')).rows, [{ n: 1 }]);
+  });
+}
+
+if (isMariaDB) {
+  test(`${server}: a write to an Aria table waits for heal, and goes on`, async () => {
+    await using db = await start({ init: 'CREATE TABLE t (n int) ENGINE = Aria' });
+    await db.faults.fillDisk();
+    const waiting = db.query('INSERT INTO t SELECT seq FROM seq_1_to_5000', []);
+    await until(() => db.logs().includes('Waiting for someone to free'));
+    await db.faults.heal();
+    await waiting;
+    assert.deepEqual((await db.query('SELECT count(*) AS n FROM t', [])).rows, [{ n: 5000 }]);
+  });
+}
+
+if (!isPostgres && !isMariaDB) {
+  test(`${server}: after an exit for lack of space, a command waits for heal`, async () => {
+    const config = { appendonly: true, appendfsync: 'always' };
+    await using db = await (await project.load<typeof redis>(server)).start({ config });
+    await db.faults.fillDisk();
+    await assert.rejects(db.command('SET', 'key', 'value'), /no space/i);
+    const waiting = db.command('PING');
+    await db.faults.heal();
+    assert.equal(await waiting, 'PONG');
   });
 }

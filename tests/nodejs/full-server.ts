@@ -13,7 +13,7 @@ interface Database extends Server {
   command(...words: unknown[]): Promise<unknown>;
 }
 
-const [entry = '', place, variant, directory = ''] = process.argv.slice(2);
+const [entry = '', place, variant = '', directory = ''] = process.argv.slice(2);
 const { start } = (await import(pathToFileURL(entry).href)) as {
   start: (options: object) => Promise<Database>;
 };
@@ -25,6 +25,7 @@ setDiskDirectory(data);
 const options = {
   ...(place === 'disk' ? { disk: 'db' } : { mounts: { '/data': { directory: data } } }),
   ...(variant === 'shared' && { shared: true }),
+  ...(variant === 'prefix' && { settings: { log_line_prefix: '%m' } }),
   ...(variant === 'rdb' && { config: { appendonly: false } }),
 };
 
@@ -54,7 +55,7 @@ async function answered(what: string, call: Promise<unknown>): Promise<void> {
 }
 
 const db = await start(options);
-const engine = variant === 'aria' ? 'ENGINE = Aria' : '';
+const engine = /Aria|MyISAM/.test(variant) ? `ENGINE = ${variant}` : '';
 if (isSql)
   await db.query(`CREATE TABLE items (data ${isPostgres ? 'bytea' : 'longblob'}) ${engine}`, []);
 await add(db);

@@ -52,8 +52,15 @@ export class Connector {
         const isLost = wire ? !wire.isOpen && error === (await wire.closed) : isUnreachable(error);
         wire?.close();
         if (wire && this.hasEnded) throw coded('ERR_SERVER_ENDED', 'the server has ended');
-        const isTransient = isLost || transient.test(codeOf(error));
-        if (!isTransient || attempt === MAX_ATTEMPTS) throw error;
+        const isRefused = transient.test(codeOf(error));
+        if (
+          attempt === MAX_ATTEMPTS &&
+          isRefused &&
+          this.#hasNewComplaint &&
+          error instanceof Error
+        )
+          error.message += ", and the server's disk has no space left";
+        if (!(isLost || isRefused) || attempt === MAX_ATTEMPTS) throw error;
         await new Promise((resolve) => setTimeout(resolve, Math.min(5 * attempt, 150)));
       }
     }
@@ -76,10 +83,14 @@ export class Connector {
     if (!isLoss || !(error instanceof Error) || NO_SPACE.test(error.message)) throw error;
     if (!NO_SPACE.test(String(error.cause))) {
       await this.endpoint.awaitLogs?.();
-      if ([undefined, this.#oldComplaint].includes(this.#complaint())) throw error;
+      if (!this.#hasNewComplaint) throw error;
     }
     const message = `the server's disk has no space left, and ${error.message}`;
     throw coded(codeOf(error), message, error.cause);
+  }
+
+  get #hasNewComplaint(): boolean {
+    return ![undefined, this.#oldComplaint].includes(this.#complaint());
   }
 
   #complaint(): string | undefined {

@@ -8,7 +8,6 @@ import { platform } from './platform.ts';
 import { pageUrl, parseUrl } from '../urls.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
 import { crashOf, startFailureOf, startWorker, workerScript } from './web-worker.ts';
-import type { WorkerCopy } from './worker-copy.ts';
 
 declare const WorkerGlobalScope: unknown;
 
@@ -87,17 +86,16 @@ export function useLauncher(replacement: Launcher): void {
   launcher = replacement;
 }
 
-/** As {@link Launcher.launch} in a browser. With `copy`, the worker does not need the web host. */
+/** As {@link Launcher.launch} in a browser. `start` may take the worker's script from a copy. */
 export function launchWebWorker(
   node: NodeDescription,
   script: URL | string | undefined,
   events: WorkerEvents,
-  copy?: WorkerCopy,
+  start = (): Worker => startWorker(script, node.name ?? 'backtab node'),
 ): NodeWorker {
   const problem = browserProblem();
   if (problem !== undefined) throw new Error(problem);
-  const worker = startWorker(script, node.name ?? 'backtab node', copy?.script);
-  if (copy) worker.postMessage(copy.files);
+  const worker = start();
   const url = workerScript(script);
   let hasPosted = false;
   let isTerminated = false;

@@ -9,14 +9,13 @@ import { isAddressLock } from '../net/directory/directory.ts';
 import type { StandBy } from '../sharing/service.ts';
 import type { SplitProgram } from '../wasi/processes/split-program.ts';
 import type { ServerAnswer, ServerRequest } from '../wasi/server/control.ts';
-import { launcher, type Launcher, type NodeWorker, type WorkerEvents } from './launcher.ts';
+import { launcher, type NodeWorker, type WorkerEvents } from './launcher.ts';
 import { layerUrls } from './layer-urls.ts';
 import { describeNode, type SpawnOptions } from './options.ts';
 import { platform, type DirectoryLock } from './platform.ts';
 import { loadSharing } from './sharing.ts';
 import { spawnOn, type Node } from './spawn.ts';
-import { workerScript } from './web-worker.ts';
-import { CopiedFiles } from './worker-copy.ts';
+import { launcherFor, WorkerCopy } from './worker-copy.ts';
 import { WorkerPool, type PooledWorker } from './worker-pool.ts';
 
 /** Tests start the next server within moments, and an idle worker holds tens of MiB. */
@@ -29,10 +28,13 @@ const EXPECTED_MS = 60_000;
 /** Returns a package's program, unless its own options replace that. */
 type ProgramOf = (options: object) => URL | undefined;
 
+/** Returns the images that a start with these options mounts. */
+type ImagesOf = (options: object) => readonly URL[];
+
 /** The packages that have been imported, by specifier. */
 const packages = new Map<
   string,
-  { programOf: ProgramOf; preload: (() => void) | undefined; images: readonly URL[] }
+  { programOf: ProgramOf; preload: (() => void) | undefined; imagesOf: ImagesOf | undefined }
 >();
 
 /** Returns undefined for a program that its worker is to compile. The promise never rejects. */
@@ -82,15 +84,14 @@ export class ServerSlot {
    * Makes a package known to {@link expect} and {@link standBy}.
    *
    * @param preload - Begins to read the other files that each start needs.
-   * @param images - Those that each start mounts.
    */
   static define(
     specifier: string,
     programOf: ProgramOf,
     preload?: () => void,
-    images: readonly URL[] = [],
+    imagesOf?: ImagesOf,
   ): void {
-    packages.set(specifier, { programOf, preload, images });
+    packages.set(specifier, { programOf, preload, imagesOf });
   }
 
   /**
@@ -105,19 +106,20 @@ export class ServerSlot {
 
   /** Returns what prepares this tab for a later start of a package's shared server. */
   static standBy(specifier: string, options: object): StandBy {
-    const { programOf, preload, images = [] } = packages.get(specifier) ?? {};
+    const { programOf, preload, imagesOf } = packages.get(specifier) ?? {};
     const program = programOf?.(options);
     if (program === undefined)
-      return { copyFiles: () => undefined, keepWorker: () => () => undefined };
+      return { copyFiles: () => () => Promise.resolve(), keepWorker: () => () => undefined };
     const given: SpawnOptions = { ...options, program };
-    const urls = images.map((url) => launcher.resolveUrl(url).href);
-    const files = (): CopiedFiles =>
-      CopiedFiles.of(workerScript(given.workerUrl), launcher.resolveUrl(program).href, urls);
+    const images = (imagesOf?.(options) ?? []).map((url) => launcher.resolveUrl(url).href);
     return {
-      copyFiles: () => files().download(),
-      keepWorker(usesCopy) {
+      copyFiles(released) {
+        const copy = new WorkerCopy(given.workerUrl, program.href, images, released);
+        return () => copy.use();
+      },
+      keepWorker() {
         preload?.();
-        return keepWorker(given, program, urls, usesCopy ? files() : undefined);
+        return keepWorker(given, program, images);
       },
     };
   }
@@ -228,7 +230,12 @@ export class ServerSlot {
     events: WorkerEvents,
     purpose: string,
   ): NodeWorker {
-    const pooled = (this.#pooled ??= pool.take(launcher, node, script, purpose));
+    const pooled = (this.#pooled ??= pool.take(
+      launcherFor(script, purpose),
+      node,
+      script,
+      purpose,
+    ));
     pooled.isClean = false;
     this.setReferenced(this.#isReferenced);
     const discard = (): Promise<unknown> | undefined => {
@@ -288,7 +295,7 @@ function prepareWorker(
 ): boolean {
   try {
     launcher.check();
-    const pooled = pool.take(launcher, describe(), script, program.href);
+    const pooled = pool.take(launcherFor(script, program.href), describe(), script, program.href);
     pool.give(pooled, idleMs);
     if (launcher.split === undefined) sendProgram(pooled.worker, program);
     return true;
@@ -302,7 +309,6 @@ function keepWorker(
   options: SpawnOptions,
   program: URL,
   images: readonly string[],
-  files?: CopiedFiles,
 ): (isNeeded: boolean) => void {
   let pooled: PooledWorker | undefined;
   const end = (isNeeded: boolean): void => {
@@ -310,37 +316,29 @@ function keepWorker(
     else void pooled?.worker.terminate();
     pooled = undefined;
   };
-  const begin = (copy?: Launcher): void => {
-    const failed = (): void => {
-      end(false);
-      if (copy) begin();
+  try {
+    const { workerUrl } = options;
+    const from = launcherFor(workerUrl, program.href);
+    pooled = pool.take(from, describeNode(options), workerUrl, program.href);
+    pooled.events = {
+      message: () => undefined,
+      failed: () => end(false),
+      pagehide: () => end(false),
     };
-    try {
-      pooled = pool.take(copy ?? launcher, describeNode(options), options.workerUrl, program.href);
-      pooled.events = { message: () => undefined, failed, pagehide: () => end(false) };
-      // A copy's code has the URLs of its own layers.
-      sendProgram(pooled.worker, program, { images }, copy && {});
-    } catch {
-      // The start repeats the failure, and reports it.
-      failed();
-    }
-  };
-  begin(files?.launcher);
+    sendProgram(pooled.worker, program, { images });
+  } catch {
+    // The start repeats the failure, and reports it.
+  }
   return end;
 }
 
-function sendProgram(
-  worker: NodeWorker,
-  program: URL,
-  standBy?: PrepareMessage['standBy'],
-  layers = layerUrls(),
-): void {
+function sendProgram(worker: NodeWorker, program: URL, standBy?: PrepareMessage['standBy']): void {
   const compiling = precompile?.(program);
   const channel = compiling && new MessageChannel();
   void compiling?.then((result) => channel?.port1.postMessage(result));
   const [url, precompiled] = [launcher.resolveUrl(program).href, channel?.port2];
   const transfer = precompiled ? [precompiled] : [];
-  worker.post({ type: 'prepare', url, layerUrls: layers, precompiled, standBy }, transfer);
+  worker.post({ type: 'prepare', url, layerUrls: layerUrls(), precompiled, standBy }, transfer);
 }
 
 const WORKER_ENDED = "the server's worker has ended";

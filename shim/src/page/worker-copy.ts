@@ -2,143 +2,152 @@
  * A page's copy of the files that a server's worker loads. A freeze has to end that worker, whose disk would stay
  * locked, and the page may resume without its web host, or after a deploy has removed the files.
  */
-import { fetchFile, isPage, SNIFFED_SIZE } from '../hosting.ts';
+import { abortable } from '../host/abortable.ts';
+import { sleep } from '../host/clock.ts';
+import { HTML_INSTEAD, isPage, SNIFFED_SIZE, successOf } from '../hosting.ts';
 import { fetchUrl } from '../urls.ts';
 import { launcher, launchWebWorker, type Launcher } from './launcher.ts';
-import { layerUrls } from './layer-urls.ts';
+import { platform } from './platform.ts';
+import { copyScript, type ScriptCopy } from './script-copy.ts';
+import { startWorker, workerScript } from './web-worker.ts';
 
 /** A larger image is not copied, since its program may read little of it. In bytes. */
 const LARGEST_IMAGE = 4 << 20;
 
-/** A relative import. Its groups are what precedes the path, the path, and the name of a layer. */
-const IMPORT = /(\b(?:from|import)\s*\(?\s*)["'`](\.\.?\/(?:wasi-([a-z\d]+))?[^"'`$\s]*\.js)["'`]/g;
+/** The pause after the first failed download, in milliseconds. Each further one is twice as long. */
+const FIRST_PAUSE_MS = 1000;
 
-/** Precedes the worker's code. It takes the files from the first message, and answers `fetch` with them. */
+/**
+ * Precedes the worker's code, and takes the first message. It answers `fetch` with the files, and imports the layers
+ * before their URLs are revoked. In a trial it reports whether that has worked.
+ */
 const PRELUDE = `addEventListener('message', (event) => {
   event.stopImmediatePropagation();
-  const files = event.data, download = fetch;
-  globalThis.fetch = async (url, init) => files.has(url) ? new Response(...files.get(url)) : download(url, init);
+  const { files, layers, isTrial } = event.data, download = fetch;
+  globalThis.fetch = async (url, init) => files.has(url) ? new Response(files.get(url)) : download(url, init);
+  Promise.all(layers.map((url) => import(url))).then(() => true, () => false).then((works) => isTrial && postMessage(works));
 }, { once: true });`;
 
-/** The arguments of `Response` for a file. */
-type CopiedFile = [Blob, { headers: [string, string][] }];
+type Script = URL | string | undefined;
 
-/** What starts a worker without the web host. */
-export interface WorkerCopy {
-  /** The `blob:` URL of its script. */
-  readonly script: string;
-  /** Its first message: the program and the images, by URL. */
-  readonly files: ReadonlyMap<string, CopiedFile>;
+/** The complete copies of this page that have passed their trial. */
+const inUse = new Set<WorkerCopy>();
+
+/** Returns what starts the workers of a program: a copy that is in use, or else the web host. */
+export function launcherFor(script: Script, program: string): Launcher {
+  return [...inUse].find((copy) => copy.isOf(script, program))?.launcher ?? launcher;
 }
 
-/** The copies of this page, by script and program. */
-const all = new Map<string, CopiedFiles>();
+/** The copy of one program's files. */
+export class WorkerCopy {
+  readonly #script: Script;
+  readonly #program: string;
+  readonly #layers: readonly string[];
+  readonly #released: AbortSignal;
+  /** The program and the images, by URL. */
+  readonly #files = new Map<string, Blob>();
+  /** Defined once the copy is complete. */
+  #code: ScriptCopy | undefined;
 
-/** The copy of one program's files, once it is complete. */
-export class CopiedFiles {
-  readonly #make: () => Promise<WorkerCopy>;
-  #isRequested = false;
-  #copy: WorkerCopy | undefined;
-
-  private constructor(make: () => Promise<WorkerCopy>) {
-    this.#make = make;
+  /**
+   * Begins the download, usually from the browser's cache.
+   *
+   * @param script - The user's `workerUrl`.
+   * @param images - Their absolute URLs.
+   * @param released - Ends the download, and frees the copy.
+   */
+  constructor(script: Script, program: string, images: readonly string[], released: AbortSignal) {
+    this.#script = script;
+    this.#program = program;
+    this.#layers = images.length > 0 ? ['server', 'archive'] : ['server'];
+    this.#released = released;
+    released.addEventListener('abort', () => {
+      inUse.delete(this);
+      this.#files.clear();
+      this.#code?.revoke();
+    });
+    void this.#downloadAll(images);
   }
 
-  /** All URLs are absolute. */
-  static of(script: string, program: string, images: readonly string[]): CopiedFiles {
-    const key = `${script} ${program}`;
-    const files = all.get(key) ?? new CopiedFiles(() => copyWorker(script, program, images));
-    all.set(key, files);
-    return files;
-  }
-
-  /** Makes the copy, usually from the browser's cache. After a failure, the next call tries again. */
-  download(): void {
-    if (this.#isRequested) return;
-    this.#isRequested = true;
-    this.#make().then(
-      (copy) => (this.#copy = copy),
-      () => (this.#isRequested = false),
-    );
-  }
-
-  /** Starts workers from the copy. It is undefined once one has failed, as under a Content-Security-Policy. */
-  get launcher(): Launcher | undefined {
-    const copy = this.#copy;
-    if (copy === undefined) return undefined;
+  get launcher(): Launcher {
     return {
       ...launcher,
       launch: (node, script, events) => {
-        const failed = (reason: string): void => {
-          this.#copy = undefined;
-          events.failed(reason);
+        const worker = launchWebWorker(node, script, events, () => this.#startWorker(node.name));
+        return {
+          ...worker,
+          post: (message, transfer) => {
+            if (!('layerUrls' in message)) return worker.post(message, transfer);
+            // Without the page's URL of a layer, the worker imports the copy.
+            const all = Object.entries(message.layerUrls);
+            const layerUrls = Object.fromEntries(
+              all.filter(([name]) => !this.#layers.includes(name)),
+            );
+            worker.post({ ...message, layerUrls }, transfer);
+          },
         };
-        return launchWebWorker(node, script, { ...events, failed }, copy);
       },
     };
   }
-}
 
-async function copyWorker(
-  script: string,
-  program: string,
-  images: readonly string[],
-): Promise<WorkerCopy> {
-  const layers = images.length > 0 ? ['server', 'archive'] : ['server'];
-  const files = new Map<string, CopiedFile>();
-  await Promise.all([
-    copyFile(files, program, Infinity),
-    ...images.map((url) => copyFile(files, url, LARGEST_IMAGE)),
-  ]);
-  return { script: await copyModule(script, layers, new Map(), PRELUDE), files };
-}
-
-async function copyFile(
-  files: Map<string, CopiedFile>,
-  url: string,
-  largest: number,
-): Promise<void> {
-  const response = await fetchUrl(url);
-  const { ok, body } = response;
-  const headers = new Headers(response.headers);
-  const isWanted = ok && Number(headers.get('content-length')) <= largest;
-  if (!isWanted) return await body?.cancel();
-  const blob = await response.blob();
-  if (isPage(response, new Uint8Array(await blob.slice(0, SNIFFED_SIZE).arrayBuffer()))) return;
-  headers.delete('content-encoding');
-  headers.set('content-length', String(blob.size));
-  files.set(url, [blob, { headers: [...headers] }]);
-}
-
-/**
- * Resolves to the `blob:` URL of a module. Such a module has no base URL, so its imports become absolute. The
- * static ones, which a bundler's code splitting makes, and the given layers are copied too.
- */
-async function copyModule(
-  url: string,
-  layers: readonly string[],
-  copies: Map<string, Promise<string>>,
-  prelude = '',
-): Promise<string> {
-  const code = new TextDecoder().decode((await fetchFile(url)).bytes);
-  const copy = (from: string): Promise<string> => {
-    const copied = copies.get(from) ?? copyModule(from, layers, copies);
-    copies.set(from, copied);
-    return copied;
-  };
-  const targets = new Map<string, string>();
-  for (const [, before = '', path = '', layer = ''] of code.matchAll(IMPORT)) {
-    const beside = new URL(path, url).href;
-    // As in `importLayer`: a bundler may have renamed the file, or a site may have copied the worker alone.
-    const isLayer = path === `./wasi-${layer}.js`;
-    const ofPage = isLayer ? new Map(Object.entries(layerUrls())).get(layer) : undefined;
-    const first = ofPage === undefined || ofPage.endsWith(path.slice(1)) ? beside : ofPage;
-    const isNeeded = !before.includes('(') || layers.includes(layer);
-    targets.set(path, isNeeded ? await copy(first).catch(() => copy(ofPage ?? first)) : first);
+  isOf(script: Script, program: string): boolean {
+    return String(script) === String(this.#script) && program === this.#program;
   }
-  const linked = code.replaceAll(
-    IMPORT,
-    (_, before: string, path: string) => before + JSON.stringify(targets.get(path)),
-  );
-  return URL.createObjectURL(new Blob([prelude, linked], { type: 'text/javascript' }));
+
+  /**
+   * Lets the program's later workers start from this copy, if it is complete and passes a trial. It fails that under
+   * a Content-Security-Policy without `blob:`, or if a development server has added imports to the script.
+   */
+  async use(): Promise<void> {
+    inUse.delete(this);
+    let worker: Worker | undefined;
+    const works = await new Promise((resolve) => {
+      worker = this.#startWorker('backtab trial', true);
+      worker.onmessage = (event) => resolve(event.data);
+      worker.onerror = (event) => resolve(event.preventDefault());
+    }).catch(() => false);
+    worker?.terminate();
+    if (works === true && !this.#released.aborted) inUse.add(this);
+  }
+
+  #startWorker(name = 'backtab node', isTrial = false): Worker {
+    if (this.#code === undefined) throw new Error('the copy is incomplete');
+    const { url, layers } = this.#code;
+    const worker = startWorker(this.#script, name, url);
+    worker.postMessage({ files: this.#files, layers, isTrial });
+    return worker;
+  }
+
+  async #downloadAll(images: readonly string[]): Promise<void> {
+    const signal = this.#released;
+    for (let pauseMs = FIRST_PAUSE_MS; !signal.aborted; pauseMs *= 2) {
+      try {
+        await this.#download(launcher.resolveUrl(this.#program).href, Infinity);
+        for (const url of images) await this.#download(url, LARGEST_IMAGE);
+        this.#code = await copyScript(workerScript(this.#script), this.#layers, PRELUDE, signal);
+        return;
+      } catch {
+        await abortable(sleep(platform.host, pauseMs), signal).catch(() => undefined);
+      }
+    }
+  }
+
+  /** Adds a file, unless it has more than `largest` bytes. A host need not state the size. */
+  async #download(url: string, largest: number): Promise<void> {
+    if (this.#files.has(url)) return;
+    const response = successOf(await fetchUrl(url, { signal: this.#released }));
+    const chunks: Uint8Array<ArrayBuffer>[] = [];
+    const reader = response.body?.getReader();
+    let size = 0;
+    for (let read; reader && !(read = await reader.read()).done;) {
+      size += read.value.length;
+      if (size > largest) return await reader.cancel();
+      chunks.push(read.value);
+    }
+    const blob = new Blob(chunks);
+    const start = new Uint8Array(await blob.slice(0, SNIFFED_SIZE).arrayBuffer());
+    if (isPage(response, start)) throw new Error(HTML_INSTEAD);
+    this.#released.throwIfAborted();
+    this.#files.set(url, blob);
+  }
 }

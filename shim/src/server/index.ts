@@ -6,15 +6,9 @@
  */
 export { defineServer, type Launcher } from './launcher.ts';
 export type { Assets } from './assets.ts';
-export type {
-  ChangeRules,
-  ClockRules,
-  FullDiskRules,
-  Kind,
-  Recipe,
-  Running,
-  Saved,
-} from './recipe.ts';
+export type { ChangeRules, ClockRules, Kind, Recipe, Running, Saved } from './recipe.ts';
+/** @internal */
+export type { FullDiskRules } from './recipe.ts';
 export type { Files, ServerOptions } from './options.ts';
 export type { Server, ServerClock, ServerFaults, Snapshot, SnapshotSource } from './server.ts';
 export type { ServerError, ServerErrorCode } from './errors.ts';

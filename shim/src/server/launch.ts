@@ -144,8 +144,8 @@ function faultsOf(instance: AnyInstance, inTurn: InTurn): ServerFaults {
       inTurn(async () => {
         await request({ type: 'latency', ms: 0 });
         const { isEnding } = await request({ type: 'fill-disk', isFull: false });
-        const isDown = isEnding === true || supervisor.isHung;
-        if (isDown && supervisor.isDiskFull) await instance.crash();
+        const isStuck = supervisor.heal();
+        if (isStuck || (isEnding === true && supervisor.isDiskFull)) await instance.crash();
         supervisor.isDiskFull = false;
       }),
   };

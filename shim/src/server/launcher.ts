@@ -57,7 +57,7 @@ function launcherOf<Options extends ServerOptions>(kind: Kind<Options>): Launche
     specifierOf(kind.assets.name),
     (options) => programOf(kind, options),
     () => preloadDisks(kind.assets, false),
-    Object.values(kind.assets.images ?? {}),
+    (options) => [...Object.values(kind.assets.images ?? {}), ...(kind.imagesOf?.(options) ?? [])],
   );
   const { name } = kind.assets;
   const validate: Launcher<Options>['validate'] = (options) => {

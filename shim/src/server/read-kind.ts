@@ -5,7 +5,7 @@ import type { ServerOptions } from './options.ts';
 import type { Kind } from './recipe.ts';
 
 const kindFields = {
-  ...uncheckedFields('assets', 'options', 'recipe', 'check'),
+  ...uncheckedFields('assets', 'options', 'recipe', 'check', 'imagesOf'),
   ...uncheckedFields('seeds', 'local', 'command', 'programKey', 'setUpKeys'),
 };
 

@@ -32,6 +32,8 @@ export interface Kind<Options extends ServerOptions> {
   readonly programKey?: OwnKeys<Options>;
   /** The options that {@link Recipe.setUp} applies. A simulated server has no such step, and refuses them. */
   readonly setUpKeys?: readonly (OwnKeys<Options> | 'from')[];
+  /** The images that {@link Recipe.images} may have for these options. A shared server's tabs keep them. @internal */
+  imagesOf?(options: ServerOptions): readonly URL[];
   /** Throws a `TypeError` if the options conflict. It is called before anything is stored. */
   check?(options: Options): void;
   /**
@@ -96,12 +98,14 @@ export interface ChangeRules {
   readonly subscription?: RegExp;
 }
 
-/** How a server's output shows the effects of a full disk. */
+/** How a server's output shows the effects of a full disk. @internal */
 export interface FullDiskRules {
   /** Finds a line that reports a full disk in other words than "no space left" or "quota exceeded". */
   readonly output?: RegExp;
-  /** Gets each line, and returns whether it shows that the server hangs. That counts only after a report of a full disk. */
+  /** Gets each line, and returns whether it shows that the server hangs. That counts only if the disk may be full. */
   hangs(line: string, isShuttingDown: boolean): boolean;
+  /** Whether a server that hangs goes on by itself when there is space again. */
+  readonly resumes?: boolean;
 }
 
 /** How to run one server, beyond what its {@link Assets} say. */
@@ -148,7 +152,7 @@ export interface Recipe {
   readonly probe?: ((connection: TCPSocketOpenInfo) => Promise<boolean>) | undefined;
   /** Output that shows that the server is ready, which saves probing one for which connections are costly. */
   readonly readyOutput?: string | undefined;
-  /** With these, a server that a full disk keeps from answering is ended, and its errors name the cause. */
+  /** With these, a server that a full disk keeps from answering is ended, and its errors name the cause. @internal */
   readonly fullDisk?: FullDiskRules;
   /** Runs when the server is ready, before its port is published. */
   readonly setUp?: ((running: Running) => Promise<void>) | undefined;

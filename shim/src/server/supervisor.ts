@@ -108,9 +108,9 @@ export class Supervisor {
     release?.();
   }
 
-  /** Whether a full disk has made the current run hang, so that it is being killed or has ended. */
-  get isHung(): boolean {
-    return this.#run?.fullDisk.isHung === true;
+  /** Forgets what the fault `fillDisk` has done to the current run. Returns whether that needs a restart. */
+  heal(): boolean {
+    return this.isDiskFull && this.#run?.fullDisk.heal() === true;
   }
 
   /** The current run, once it has joined its network. */
@@ -137,7 +137,7 @@ export class Supervisor {
     );
     this.#lifecycle.began();
     this.isDiskFull = false;
-    const run = this.#follow(node, recipe);
+    const run = this.#follow(node, recipe, storage);
     const endStart = this.#lifecycle.deadline(run.node, this.#timeoutMs);
     try {
       // A probe or a set-up may wait for something that the end of the program does not end.
@@ -246,7 +246,7 @@ export class Supervisor {
 
   /** Ends the server, cleanly if it may have something to save. */
   async stop(): Promise<void> {
-    const isUp = !this.isOver && !this.isHung && !this.#run?.ended.aborted;
+    const isUp = !this.isOver && !this.#run?.fullDisk.isHung && !this.#run?.ended.aborted;
     const saves = isUp && new Storage(this.#options).hasStoredFiles;
     this.#lifecycle.close();
     try {
@@ -319,13 +319,9 @@ export class Supervisor {
     throw withCode('ERR_SERVER_ENDED', new Error(`${title} has ended`));
   }
 
-  #follow(node: Node, recipe: Recipe): Run {
+  #follow(node: Node, recipe: Recipe, storage: Storage): Run {
     const [ended, refused] = [new AbortController(), new AbortController()];
-    const fullDisk = new FullDiskWatch(recipe, this.output, () => {
-      // After the fault, the next run needs the disks in the worker's memory.
-      if (this.isDiskFull) void this.crash();
-      else node.kill();
-    });
+    const fullDisk = new FullDiskWatch(this, recipe, storage, this.#clock, () => node.kill());
     const complete = this.output.follow(node, (line) => fullDisk.read(line));
     const refuse = (cause: string): void => {
       const message = `${recipe.title} has ended, because ${cause}`;
@@ -341,7 +337,8 @@ export class Supervisor {
       this.#lifecycle.exited();
       await complete;
       const explained = fullDisk.explain(status);
-      if (explained) refuse(describe(explained));
+      // The clients of a server that will start again wait for it.
+      if (explained && this.isOver) refuse(describe(explained));
       return explained ?? status;
     });
     const signals = { ended: ended.signal, refused: refused.signal };

@@ -36,10 +36,9 @@ export class Candidate<View> {
   readonly #leaving = new AbortController();
   #campaign: Promise<void>;
   #endStandBy: ((isNeeded: boolean) => void) | undefined;
+  #useCopy: (() => Promise<unknown>) | undefined;
   #attemptsLeft = 1;
   #hasBeenReady = false;
-  /** Whether the page was frozen or left since then, so that its web host may be gone. */
-  #hasResumed = false;
 
   /** @param predecessor - Resolves when this tab's last member of the service has left. */
   constructor(runtime: Runtime, member: Campaigner<View>, predecessor: Promise<void>) {
@@ -50,7 +49,6 @@ export class Candidate<View> {
 
   /** Queues for the turn, again after each term, until the signal is aborted. That kills a running service. */
   enter(awake: AbortSignal): void {
-    this.#hasResumed = this.#hasBeenReady;
     this.#campaign = this.#campaign.catch(() => undefined).then(() => this.#compete(awake));
   }
 
@@ -64,8 +62,10 @@ export class Candidate<View> {
   onReady(): void {
     this.#attemptsLeft = ATTEMPTS;
     this.#hasBeenReady = true;
-    if (this.#runtime.platform.hasTabs) this.#member.service.standBy?.().copyFiles();
-    if (!this.leader && !this.outage) this.#keepWorker();
+    const { service } = this.#member;
+    if (this.#runtime.platform.hasTabs)
+      this.#useCopy ??= service.standBy?.().copyFiles(this.#leaving.signal);
+    if (!this.leader && !this.outage) this.#endStandBy ??= service.standBy?.().keepWorker();
   }
 
   /** Ends the preparation of a takeover. */
@@ -74,14 +74,12 @@ export class Candidate<View> {
     this.#endStandBy = undefined;
   }
 
-  #keepWorker(): void {
-    this.#endStandBy ??= this.#member.service.standBy?.().keepWorker(this.#hasResumed);
-  }
-
   async #compete(awake: AbortSignal): Promise<void> {
     const member = this.#member;
     const over = AbortSignal.any([awake, this.#leaving.signal]);
     const isOver = (): boolean => over.aborted;
+    // A page that has a copy by now was frozen or left, so its web host may be gone.
+    if (this.#useCopy) await abortable(this.#useCopy(), over).catch(() => undefined);
     while (!isOver()) {
       // Not earlier: until its own last term has ended, this tab ignores the state of another.
       member.greet();
@@ -134,7 +132,6 @@ export class Candidate<View> {
     const { host } = this.#runtime.platform;
     const member = this.#member;
     member.onTermBegin();
-    if (this.#hasResumed) this.#keepWorker();
     this.standDown(true);
     const { service, life } = member;
     const leader = new Leader(this.#runtime, service, life, (message) => member.send(message));

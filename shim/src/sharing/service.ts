@@ -39,15 +39,18 @@ export interface Service<View> {
 
 /** Prepares a tab for running a service without the web host. */
 export interface StandBy {
-  /** Keeps the service's files in the page, where they survive a freeze. */
-  copyFiles(): void;
+  /**
+   * Keeps the service's files in the page, where they survive a freeze, until the signal is aborted.
+   *
+   * @returns a function that lets later workers start from those files, if they can
+   */
+  copyFiles(released: AbortSignal): () => Promise<unknown>;
   /**
    * Keeps a worker that has loaded the program.
    *
-   * @param usesCopy - Whether it loads the files of {@link copyFiles}, if the page has them.
    * @returns a function that ends the worker, or leaves it to the start that follows
    */
-  keepWorker(usesCopy: boolean): (isNeeded: boolean) => void;
+  keepWorker(): (isNeeded: boolean) => void;
 }
 
 /** What a run gets. */

@@ -74,9 +74,12 @@ export function stackService(plan: Plan, runner: StackRunner): Service<StackView
         node.restart === 'no' ? [] : runner.standBy(node),
       );
       return {
-        copyFiles: () => all.forEach((each) => each.copyFiles()),
-        keepWorker(usesCopy) {
-          const ends = all.map((each) => each.keepWorker(usesCopy));
+        copyFiles(released) {
+          const uses = all.map((each) => each.copyFiles(released));
+          return () => Promise.all(uses.map((use) => use()));
+        },
+        keepWorker() {
+          const ends = all.map((each) => each.keepWorker());
           return (isNeeded) => ends.forEach((end) => end(isNeeded));
         },
       };

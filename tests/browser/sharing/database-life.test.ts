@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { browserSetting } from '../../support/settings.ts';
 import { until } from '../../support/until.ts';
-import { run, Site, untilIn } from './site.ts';
+import { freeze, inChromium, WATCH_COPIES } from './freezing.ts';
+import { run, RUNTIME, Site, untilIn } from './site.ts';
 
 const server = process.env['BACKTAB_SERVER'] || 'redis';
 const isSql = !/^(redis|valkey)/.test(server);
@@ -42,32 +43,18 @@ function warningsOf(tab: Page): string[] {
   return lines;
 }
 
-/** Opens a tab with the database, and waits until it has copied the worker, which comes last. */
-async function joinWithCopy(site: Site): Promise<Page> {
+/** Opens a tab with the database, and waits until it has its copy of the files. */
+async function joinWithCopy(site: Site, before = ''): Promise<Page> {
   const tab = await site.open('life');
-  await run(
-    tab,
-    `${CLIENT} scripts = []; const { createObjectURL } = URL;
-    URL.createObjectURL = (blob) => (blob.text().then((code) => scripts.push(code)), createObjectURL(blob));
-    ${START}`,
-  );
-  await untilIn(tab, `scripts.some((code) => code.startsWith('addEventListener'))`);
+  await run(tab, `${CLIENT} ${WATCH_COPIES} ${before}; ${START}`);
+  await untilIn(tab, 'copies.size === 1');
   return tab;
 }
 
-/** Freezes a tab, as a phone does, and resumes it. */
-async function freeze(tab: Page): Promise<void> {
-  const session = await tab.createCDPSession();
-  await session.send('Network.clearBrowserCache');
-  for (const state of ['frozen', 'active'] as const)
-    await session.send('Page.setWebLifecycleState', { state });
-}
-
-const inChromium = { skip: browserSetting() !== 'chromium' && 'it needs the DevTools protocol' };
-
 test(`${server}: the only tab resumes without the web host, each time`, inChromium, async () => {
   await using site = await Site.start(browserSetting(), server);
-  const tab = await joinWithCopy(site);
+  // MariaDB mounts another image for a time zone.
+  const tab = await joinWithCopy(site, `options.env = { TZ: 'Europe/Berlin' }`);
   await run(tab, `freezes = 0; document.addEventListener('freeze', () => freezes++)`);
   site.browser.goOffline();
   for (let round = 1; round <= 3; round++) {
@@ -75,27 +62,67 @@ test(`${server}: the only tab resumes without the web host, each time`, inChromi
     await freeze(tab);
     assert.deepEqual(await run(tab, 'return [await count(), freezes]'), [round, round]);
   }
+  await run(tab, 'await db.stop()');
+  assert.equal(await run(tab, 'return copies.size'), 0);
 });
 
-test(`${server}: a tab resumes under a policy that refuses its copy`, inChromium, async () => {
+test(`${server}: a tab completes its copy after the web host has failed`, inChromium, async () => {
   await using site = await Site.start(browserSetting(), server);
-  const tab = await joinWithCopy(site);
-  await run(
-    tab,
-    `await add(0, bytes('x'));
-    const policy = { httpEquiv: 'Content-Security-Policy', content: "worker-src 'self'" };
-    document.head.append(Object.assign(document.createElement('meta'), policy));`,
+  const tab = await joinWithCopy(
+    site,
+    `const answers = [{ status: 503 }, { headers: { 'content-type': 'text/html' } }], real = fetch;
+    fetch = async (url, init) => /\\.wasm$/.test(url) && answers.length > 0
+      ? new Response('<!doctype html>', answers.shift()) : real(url, init)`,
   );
+  await run(tab, `await add(0, bytes('x'))`);
+  site.browser.goOffline();
   await freeze(tab);
   assert.equal(await run(tab, 'return count()'), 1);
 });
+
+if (server.startsWith('mariadb')) {
+  test(`${server}: a tab does not copy a large image of unknown size`, inChromium, async () => {
+    await using site = await Site.start(browserSetting(), server);
+    // The copy is complete only once the tab has given up this endless file.
+    await joinWithCopy(
+      site,
+      `const real = fetch, pull = (stream) => stream.enqueue(new Uint8Array(1 << 16));
+      fetch = async (url, init) => url.endsWith('.img') ? new Response(new ReadableStream({ pull })) : real(url, init)`,
+    );
+  });
+}
+
+for (const policy of [
+  "worker-src 'self'",
+  "script-src 'self' 'wasm-unsafe-eval'; worker-src 'self' blob:",
+]) {
+  test(`${server}: a stack resumes from the web host under ${policy}`, inChromium, async () => {
+    await using site = await Site.start(browserSetting(), server);
+    const tab = await site.open('life');
+    const nodes = ['a', 'b', 'c'].map((name) => ({ name, server }));
+    await run(
+      tab,
+      `${WATCH_COPIES}
+      const policy = { httpEquiv: 'Content-Security-Policy', content: "${policy}" };
+      document.head.append(Object.assign(document.createElement('meta'), policy));
+      stack = await upWith(${JSON.stringify(nodes)}, { shared: true });`,
+    );
+    await untilIn(tab, 'copies.size > 0');
+    await freeze(tab);
+    await run(tab, `await stack.server('c').faults.crash()`);
+  });
+}
 
 test(`${server}: after a deploy, an old tab goes on or says to reload`, inChromium, async () => {
   await using site = await Site.start(browserSetting(), server);
   const tab = await joinWithCopy(site);
   await run(tab, `await add(0, bytes('x'))`);
   const modules = joinPaths(site.project.directory, 'node_modules');
-  const other = isPostgres ? 'db.pgDump()' : "start({ network: 'other' })";
+  // Another server with the same worker would start from the copy.
+  const workerUrl = `${RUNTIME}/worker.js`;
+  const other = isPostgres
+    ? 'db.pgDump()'
+    : `start({ network: 'other', workerUrl: '${workerUrl}' })`;
   // The first deploy renames only the server's package.
   for (const name of readdirSync(modules).sort()) {
     renameSync(joinPaths(modules, name), joinPaths(modules, `${name}-2`));
