@@ -2,6 +2,7 @@
  * A page's copy of the files that a server's worker loads. A freeze has to end that worker, whose disk would stay
  * locked, and the page may resume without its web host, or after a deploy has removed the files.
  */
+import type { ToWorker } from '../common/protocol.ts';
 import { abortable } from '../host/abortable.ts';
 import { sleep } from '../host/clock.ts';
 import { HTML_INSTEAD, isPage, SNIFFED_SIZE, successOf } from '../hosting.ts';
@@ -76,15 +77,7 @@ export class WorkerCopy {
         const worker = launchWebWorker(node, script, events, () => this.#startWorker(node.name));
         return {
           ...worker,
-          post: (message, transfer) => {
-            if (!('layerUrls' in message)) return worker.post(message, transfer);
-            // Without the page's URL of a layer, the worker imports the copy.
-            const all = Object.entries(message.layerUrls);
-            const layerUrls = Object.fromEntries(
-              all.filter(([name]) => !this.#layers.includes(name)),
-            );
-            worker.post({ ...message, layerUrls }, transfer);
-          },
+          post: (message, transfer) => worker.post(this.#withoutLayers(message), transfer),
         };
       },
     };
@@ -104,10 +97,22 @@ export class WorkerCopy {
     const works = await new Promise((resolve) => {
       worker = this.#startWorker('backtab trial', true);
       worker.onmessage = (event) => resolve(event.data);
-      worker.onerror = (event) => resolve(event.preventDefault());
+      worker.onerror = (event) => {
+        event.preventDefault();
+        resolve(false);
+      };
     }).catch(() => false);
     worker?.terminate();
     if (works === true && !this.#released.aborted) inUse.add(this);
+  }
+
+  /** Without the page's URL of a layer, the worker imports the copy. */
+  #withoutLayers(message: ToWorker): ToWorker {
+    if (!('layerUrls' in message)) return message;
+    const others = Object.entries(message.layerUrls).filter(
+      ([name]) => !this.#layers.includes(name),
+    );
+    return { ...message, layerUrls: Object.fromEntries(others) };
   }
 
   #startWorker(name = 'backtab node', isTrial = false): Worker {
@@ -141,7 +146,10 @@ export class WorkerCopy {
     let size = 0;
     for (let read; reader && !(read = await reader.read()).done;) {
       size += read.value.length;
-      if (size > largest) return await reader.cancel();
+      if (size > largest) {
+        await reader.cancel();
+        return;
+      }
       chunks.push(read.value);
     }
     const blob = new Blob(chunks);

@@ -1,6 +1,7 @@
 /** Which output makes the watch end a run, or blame its exit on the disk. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as settle } from 'node:timers/promises';
 import { ManualHost } from '../host/testing/hosts.ts';
 import '../nodejs/index.ts';
 import { FullDiskWatch } from './full-disk.ts';
@@ -47,7 +48,7 @@ test('only an exit soon after the report is blamed on the disk', async () => {
   const { watch, host } = watched({ disk: 'data' }, rules);
   watch.read(REFUSAL);
   assert.match(watch.explain(FAILURE)?.message ?? '', /no space/);
-  await host.advance(3_600_000);
+  await host.advance(3_600_000, settle);
   assert.equal(watch.explain(FAILURE), undefined);
 });
 

@@ -7,7 +7,7 @@
 export { defineServer, type Launcher } from './launcher.ts';
 export type { Assets } from './assets.ts';
 export type { ChangeRules, ClockRules, Kind, Recipe, Running, Saved } from './recipe.ts';
-/** @internal */
+/** Only our own packages have these. @hidden */
 export type { FullDiskRules } from './recipe.ts';
 export type { Files, ServerOptions } from './options.ts';
 export type { Server, ServerClock, ServerFaults, Snapshot, SnapshotSource } from './server.ts';

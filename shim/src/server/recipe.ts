@@ -32,7 +32,7 @@ export interface Kind<Options extends ServerOptions> {
   readonly programKey?: OwnKeys<Options>;
   /** The options that {@link Recipe.setUp} applies. A simulated server has no such step, and refuses them. */
   readonly setUpKeys?: readonly (OwnKeys<Options> | 'from')[];
-  /** The images that {@link Recipe.images} may have for these options. A shared server's tabs keep them. @internal */
+  /** The images that {@link Recipe.images} may have for these options. A shared server's tabs keep them. @hidden */
   imagesOf?(options: ServerOptions): readonly URL[];
   /** Throws a `TypeError` if the options conflict. It is called before anything is stored. */
   check?(options: Options): void;
@@ -98,7 +98,7 @@ export interface ChangeRules {
   readonly subscription?: RegExp;
 }
 
-/** How a server's output shows the effects of a full disk. @internal */
+/** How a server's output shows the effects of a full disk. @hidden */
 export interface FullDiskRules {
   /** Finds a line that reports a full disk in other words than "no space left" or "quota exceeded". */
   readonly output?: RegExp;
@@ -152,7 +152,7 @@ export interface Recipe {
   readonly probe?: ((connection: TCPSocketOpenInfo) => Promise<boolean>) | undefined;
   /** Output that shows that the server is ready, which saves probing one for which connections are costly. */
   readonly readyOutput?: string | undefined;
-  /** With these, a server that a full disk keeps from answering is ended, and its errors name the cause. @internal */
+  /** With these, a server that a full disk keeps from answering is ended, and its errors name the cause. @hidden */
   readonly fullDisk?: FullDiskRules;
   /** Runs when the server is ready, before its port is published. */
   readonly setUp?: ((running: Running) => Promise<void>) | undefined;
