@@ -20,7 +20,7 @@ const isMariaDB = server.startsWith('mariadb');
 const own = isPostgres ? [] : isMariaDB ? ['Aria', 'MyISAM'] : ['rdb'];
 const cases = [
   ['disk', 'shared'],
-  ...(isPostgres ? [['directory', 'prefix']] : []),
+  ...(isPostgres ? [['disk', 'prefix']] : []),
   ...['plain', ...own].flatMap((variant) => ['disk', 'directory'].map((place) => [place, variant])),
 ];
 
@@ -45,6 +45,7 @@ if (isPostgres) {
     await db.faults.fillDisk();
     await assert.rejects(db.query('CHECKPOINT'), /no space/i);
     await until(() => /reinitializing[^]*(FATAL|PANIC): .*No space/.test(db.logs()));
+    await assert.rejects(db.query('TABLE t'), { code: '57P03', message: /no space/ });
     const waiting = db.query('TABLE t');
     await db.faults.heal();
     assert.deepEqual((await waiting).rows, [{ n: 1 }]);
