@@ -94,5 +94,7 @@ for (const [name, build] of Object.entries(bundlers)) {
 }
 
 test("a page of Vite's development server resumes from that server", async (t) => {
+  // Vite reloads a page whose WebSocket a freeze has closed.
+  writeFileSync(at('app/vite.config.js'), 'export default { server: { ws: false } }');
   await freezeThrice(await open(t, await serveWithVite(t, vite, app)));
 });

@@ -120,15 +120,17 @@ test(`${server}: after a deploy, an old tab goes on or says to reload`, inChromi
   const modules = joinPaths(site.project.directory, 'node_modules');
   // Another server with the same worker would start from the copy.
   const workerUrl = `${RUNTIME}/worker.js`;
-  const other = isPostgres
-    ? 'db.pgDump()'
-    : `start({ network: 'other', workerUrl: '${workerUrl}' })`;
+  const other = `start({ network: 'other', workerUrl: '${workerUrl}' })`;
   // The first deploy renames only the server's package.
   for (const name of readdirSync(modules).sort()) {
     renameSync(joinPaths(modules, name), joinPaths(modules, `${name}-2`));
+    // Until a freeze, it does not use the copy.
+    if (isPostgres && name === '@backtab')
+      assert.match(String(await run(tab, 'return failure(db.pgDump())')), /reload the page/);
     await freeze(tab);
     assert.equal(await run(tab, 'return count()'), 1);
     assert.match(String(await run(tab, `return failure(${other})`)), /HTTP 404.*reload the page/);
+    if (isPostgres) assert.equal(await run(tab, 'return failure(db.pgDump())'), 'no error');
   }
 });
 
