@@ -84,13 +84,13 @@ if (isPostgres) {
 
 if (isMariaDB) {
   test(`${server}: a write to an Aria table waits for heal, and goes on`, async () => {
-    await using db = await start({ init: 'CREATE TABLE t (n int) ENGINE = Aria' });
+    await using db = await start({ init: 'CREATE TABLE t (data longblob) ENGINE = Aria' });
     await db.faults.fillDisk();
-    const waiting = db.query('INSERT INTO t SELECT seq FROM seq_1_to_5000', []);
+    const waiting = db.query("INSERT INTO t VALUES (repeat('x', 100000))", []);
     await until(() => db.logs().includes('Waiting for someone to free'));
     await db.faults.heal();
     await waiting;
-    assert.deepEqual((await db.query('SELECT count(*) AS n FROM t', [])).rows, [{ n: 5000 }]);
+    assert.deepEqual((await db.query('SELECT count(*) AS n FROM t', [])).rows, [{ n: 1 }]);
   });
 }
 

@@ -61,12 +61,12 @@ if (isSql)
 await add(db);
 assert.throws(() => writeFileSync(filler, Buffer.alloc(256 << 20)), { code: 'ENOSPC' });
 let stored = 1;
-await assert.rejects(
-  async () => {
-    for (; ; stored++) await add(db);
-  },
-  (error) => (console.log(`write ${stored}: ${String(error)}`), true),
-);
+const failure = await (async () => {
+  for (; ; stored++) await add(db);
+})().catch(String);
+console.log(`write ${stored}: ${failure}`);
+// The reply to a failed SAVE has no text.
+if (variant !== 'rdb') assert.match(failure, /no space|is full/i);
 // The insert may have failed without a crash.
 if (isPostgres) await answered('checkpoint', db.query('CHECKPOINT', []));
 if (variant === 'rdb') {
@@ -83,5 +83,14 @@ if (restarted) await answered('stop', restarted.stop());
 
 rmSync(filler);
 await using whole = await start(options);
-assert.ok([stored, stored + 1].includes(await count(whole)), `${await count(whole)} of ${stored}`);
+const found = await count(whole);
+console.log(`${found} of ${stored} items are left`);
+// MyISAM does not sync its writes, so those that had not reached the disk are lost.
+assert.ok(found <= stored + 1 && (found >= stored || variant === 'MyISAM'));
+if (variant === 'MyISAM') {
+  // The interrupted write may have left a part of its row.
+  await whole.query('REPAIR TABLE items', []);
+  assert.match(JSON.stringify((await whole.query('CHECK TABLE items', [])).rows), /"OK"/);
+  assert.equal(await count(whole), found);
+}
 await add(whole);

@@ -66,10 +66,11 @@ export class FullDiskWatch {
     this.#mayHaveRefused ||= REFUSAL.test(line);
     if (!isFault && !(this.#isStored && this.#mayHaveRefused)) return;
     const hasOtherWords = rules.output?.test(line) === true;
-    // A client looks for these words when it loses its connection.
-    if (hasOtherWords) output.add('backtab: the disk has no space left\n');
     if (hasOtherWords || NO_SPACE.test(line) || OVER_QUOTA.test(line))
       this.#reportedAtMs = this.#clock.now();
+    // A client looks for these words when it loses its connection. A long crash report pushes them out of the log.
+    if (hasOtherWords || (this.#isRecent && !NO_SPACE.test(output.text)))
+      output.add('backtab: the disk has no space left\n');
     if (!hangs || !this.#isRecent) return;
     this.isHung = true;
     // The server waits for the end of a fault, which cannot come during a shutdown.
