@@ -162,7 +162,9 @@ test(`${server}: a tab that stands by takes over without the web host`, async ()
   await run(first, `await add(0, bytes('x'))`);
   const second = await site.open('life');
   const loaded: string[] = [];
-  second.on('requestfinished', (request) => loaded.push(request.url()));
+  // Chromium may report a download as aborted that a reader has read to its end.
+  for (const event of ['requestfinished', 'requestfailed'] as const)
+    second.on(event, (request) => loaded.push(request.url()));
   await run(second, `${CLIENT} ${START}`);
   const ofPage = [/client\.js/, ...(isPostgres ? [/usr\.snapshot/] : [])];
   const images = isSql && !isPostgres ? [/mariadb\.img/, /wasi-archive\.js/] : [];
