@@ -13,7 +13,7 @@ interface Database extends Server {
   command(...words: unknown[]): Promise<unknown>;
 }
 
-const [entry = '', place, variant, directory = ''] = process.argv.slice(2);
+const [entry = '', place, variant = '', directory = ''] = process.argv.slice(2);
 const { start } = (await import(pathToFileURL(entry).href)) as {
   start: (options: object) => Promise<Database>;
 };
@@ -25,6 +25,7 @@ setDiskDirectory(data);
 const options = {
   ...(place === 'disk' ? { disk: 'db' } : { mounts: { '/data': { directory: data } } }),
   ...(variant === 'shared' && { shared: true }),
+  ...(variant === 'prefix' && { settings: { log_line_prefix: '%m' } }),
   ...(variant === 'rdb' && { config: { appendonly: false } }),
 };
 
@@ -54,18 +55,18 @@ async function answered(what: string, call: Promise<unknown>): Promise<void> {
 }
 
 const db = await start(options);
-const engine = variant === 'aria' ? 'ENGINE = Aria' : '';
+const engine = /Aria|MyISAM/.test(variant) ? `ENGINE = ${variant}` : '';
 if (isSql)
   await db.query(`CREATE TABLE items (data ${isPostgres ? 'bytea' : 'longblob'}) ${engine}`, []);
 await add(db);
 assert.throws(() => writeFileSync(filler, Buffer.alloc(256 << 20)), { code: 'ENOSPC' });
 let stored = 1;
-await assert.rejects(
-  async () => {
-    for (; ; stored++) await add(db);
-  },
-  (error) => (console.log(`write ${stored}: ${String(error)}`), true),
-);
+const failure = await (async () => {
+  for (; ; stored++) await add(db);
+})().catch(String);
+console.log(`write ${stored}: ${failure}`);
+// The reply to a failed SAVE has no text.
+if (variant !== 'rdb') assert.match(failure, /no space|is full/i);
 // The insert may have failed without a crash.
 if (isPostgres) await answered('checkpoint', db.query('CHECKPOINT', []));
 if (variant === 'rdb') {
@@ -82,5 +83,14 @@ if (restarted) await answered('stop', restarted.stop());
 
 rmSync(filler);
 await using whole = await start(options);
-assert.ok([stored, stored + 1].includes(await count(whole)), `${await count(whole)} of ${stored}`);
+const found = await count(whole);
+console.log(`${found} of ${stored} items are left`);
+// MyISAM does not sync its writes, so those that had not reached the disk are lost.
+assert.ok(found <= stored + 1 && (found >= stored || variant === 'MyISAM'));
+if (variant === 'MyISAM') {
+  // The interrupted write may have left a part of its row.
+  await whole.query('REPAIR TABLE items', []);
+  assert.match(JSON.stringify((await whole.query('CHECK TABLE items', [])).rows), /"OK"/);
+  assert.equal(await count(whole), found);
+}
 await add(whole);
