@@ -186,8 +186,9 @@ export class DataWriter {
   #put(cut: Cut, pages: readonly [Page, ...Page[]], part: number): void {
     const [first] = pages;
     const { ino } = first.inode;
-    const value = this.#encode(pages);
-    cut.operations.push({ kind: 'put', table: 'blocks', key: [ino, part], value });
+    const isZeros = pages.every(({ isZero }) => isZero);
+    const value = this.#encode(pages, isZeros);
+    cut.operations.push({ kind: 'put', table: 'blocks', key: [ino, part], value, isZeros });
     this.#journal.blocks(ino, first.index, pages.length);
     for (const page of pages) {
       page.pins++;
@@ -196,11 +197,11 @@ export class DataWriter {
     }
   }
 
-  #encode(pages: readonly [Page, ...Page[]]): Uint8Array {
+  #encode(pages: readonly [Page, ...Page[]], isZeros: boolean): Uint8Array {
     const [first] = pages;
     const { extentBlocks, stride } = this.#codec;
     const size = this.#codec.sizeOfBlocks(first, pages.length);
-    if (!pages.every(({ isZero }) => isZero)) {
+    if (!isZeros) {
       this.#zeroCredit = Math.min(this.#zeroCredit + ZEROS_PER_BYTE * size, MAX_ZERO_CREDIT);
     } else if (size <= this.#zeroCredit) {
       this.#zeroCredit -= size;

@@ -58,7 +58,14 @@ export type StoreOperation<Value = Uint8Array> =
    */
   | { readonly kind: 'add'; readonly table: Table; readonly key: Key; readonly value: Value }
   /** Writes a record, replacing an earlier one. */
-  | { readonly kind: 'put'; readonly table: Table; readonly key: Key; readonly value: Value }
+  | {
+      readonly kind: 'put';
+      readonly table: Table;
+      readonly key: Key;
+      readonly value: Value;
+      /** A hint that the value holds only zeros and their checksums, and so compresses well. */
+      readonly isZeros?: boolean;
+    }
   /** Deletes every record in the range. */
   | { readonly kind: 'delete'; readonly table: Table; readonly range: KeyRange };
 

@@ -119,6 +119,19 @@ for (const [how, indexes] of Object.entries(scans)) {
   }
 }
 
+test('an extent of zeros stays an array, which Chromium compresses', async (t) => {
+  extendNavigator(t, chromium);
+  const name = `net/${++disks}`;
+  const disk = await openDisk(testHost, new IndexedDbStore({ name }));
+  await writeFile(disk, 'file', new Uint8Array(2 * EXTENT));
+  await disk.close();
+  const store = await openStore(t, name);
+  const extents = await store.read('blocks');
+  assert.ok(extents.length === 2 && extents.every(({ value }) => value.length > EXTENT));
+  const [format] = await store.read('meta', { from: 'format', to: 'format' });
+  assert.equal(format?.value[8], 3, 'no Blob has raised the version');
+});
+
 test('the first Blob raises the version, and a snapshot reads both kinds of extents', async (t) => {
   const name = await diskWithFile();
   const version = async (): Promise<number | undefined> => {

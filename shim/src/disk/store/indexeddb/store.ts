@@ -394,14 +394,16 @@ function mayCommitEarly(operations: readonly Operation[]): boolean {
 }
 
 /**
- * Turns an extent into a Blob.
+ * Turns an extent into a Blob. Chromium compresses only arrays, so an extent of zeros stays one: a
+ * database's new log file would otherwise take twenty times the quota.
  *
  * @param copies - whether the result must survive changes to the caller's buffers
  */
 function prepare(operation: StoreOperation, copies: boolean): Operation {
   if (operation.kind === 'delete') return operation;
   const { table, value } = operation;
-  if (table === 'blocks' && value.length >= FILE_THRESHOLD && storesBlobs()) {
+  const isZeros = operation.kind === 'put' && operation.isZeros === true;
+  if (table === 'blocks' && value.length >= FILE_THRESHOLD && !isZeros && storesBlobs()) {
     // cast: no value is in a SharedArrayBuffer.
     return { ...operation, value: new Blob([value as Uint8Array<ArrayBuffer>]) };
   }
