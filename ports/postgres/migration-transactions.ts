@@ -17,24 +17,6 @@ const RESET = `RESET SESSION AUTHORIZATION; RESET ROLE; RESET ALL; CLOSE ALL; DE
     LOOP EXECUTE 'SET CONSTRAINTS ' || one || ' IMMEDIATE'; END LOOP;
   END $$`;
 
-/** State that is meant to end with its migration. It could change the next one's result without an error. */
-const LOCAL_STATE = /\b(set\s+(local|constraints)\b|on\s+commit\b|set_config\s*\([^;]*,\s*true\b)/i;
-
-/**
- * The ways to run a group in one transaction: with a reset after each migration that has local state, without any,
- * as in Drizzle, and with one after each migration, as for a visitor who has seen every release.
- */
-function variantsOf(group: readonly Migration[]): Migration[][] {
-  const resets = [
-    (before: Migration) => before.sql.some((text) => LOCAL_STATE.test(text)),
-    () => false,
-    () => true,
-  ].map((isReset) => [false, ...group.slice(0, -1).map(isReset)]);
-  return [...new Map(resets.map((flags) => [flags.join(), flags])).values()].map((flags) =>
-    group.map((each, index) => (flags[index] ? { ...each, sql: [RESET, ...each.sql] } : each)),
-  );
-}
-
 /** Whether a migration commits. A later rollback would not undo all its work, and could undo its record. */
 const commits = ({ sql }: Migration): boolean => sql.flatMap(boundariesOf).includes('commit');
 
@@ -52,19 +34,23 @@ function cut(
   return groups;
 }
 
-/** Resolves to `false` if PostgreSQL refuses the transaction. */
+/**
+ * Runs a group in one transaction, as Drizzle does. If that fails, the cause may be a migration's temporary table
+ * or setting, so it tries again with a reset between the migrations, as for a visitor who has seen every release.
+ *
+ * @returns `false` if PostgreSQL refuses the transaction
+ */
 async function inOne(group: readonly Migration[], { query, apply }: Migrator): Promise<boolean> {
-  const variants = variantsOf(group);
-  const errors: unknown[] = [];
-  for (const variant of variants) {
-    const failure = await attempt(query, () => apply(variant));
-    if (failure === undefined) return true;
-    if (hasCode(failure.error, REFUSED)) return false;
-    errors.push(failure.error);
+  let failure = await attempt(query, () => apply(group));
+  if (failure !== undefined && !hasCode(failure.error, REFUSED) && group.length > 1) {
+    const withResets = group.map((each, index) =>
+      index === 0 ? each : { ...each, sql: [RESET, ...each.sql] },
+    );
+    failure = await attempt(query, () => apply(withResets));
   }
-  // An error that another migration's state has caused would hide the real one.
-  const isReset = (each: Migration, index: number): boolean => index === 0 || each !== group[index];
-  throw errors[variants.findIndex((variant) => variant.every(isReset))];
+  if (failure === undefined) return true;
+  if (hasCode(failure.error, REFUSED)) return false;
+  throw failure.error;
 }
 
 export async function inTransactions(

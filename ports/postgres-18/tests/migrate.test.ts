@@ -41,6 +41,7 @@ const notes = async (): Promise<string> =>
   (await valuesOf(server, "SELECT id || ':' || status FROM notes ORDER BY id")).join(' ');
 const recorded = async (): Promise<unknown> =>
   (await valuesOf(server, 'SELECT count(*) FROM drizzle.__drizzle_migrations'))[0];
+const KEPT = "SELECT 1 / (current_setting('application_name') = 'kept')::int";
 const OWN_TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = 'drizzle' ORDER BY 1";
 const failure = (code: string) => (error: Error) => {
   assert.equal(Reflect.get(Object(error.cause ?? error), 'code'), code);
@@ -234,7 +235,9 @@ for (const orms of [old, newest]) {
         'SET CONSTRAINTS ALL IMMEDIATE',
         'INSERT INTO notes (id, parent) VALUES (7, 8); DELETE FROM notes',
       ],
-      ['SET LOCAL search_path = drizzle, public', 'CREATE TABLE stray ()'],
+      ['SET LOCAL search_path = drizzle'],
+      // These succeed as they are, so the setting must reach the last one, as in Drizzle.
+      ['SET application_name = kept', "SELECT set_config('a.b', '', true)", KEPT],
       // These work only together.
       [`${TEMP} ON COMMIT DROP`, 'TABLE scratch'],
     ]) {

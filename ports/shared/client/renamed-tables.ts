@@ -61,7 +61,7 @@ const mariadbCodeOf = (text: string): string =>
  * Returns each name that a table gets, except those that the texts need the database to have beforehand. A
  * statement with `IF EXISTS` needs none.
  *
- * @param isOnlyOwn - Whether to leave out the tables that the texts have not created.
+ * @param isOnlyOwn - Whether to leave out each table that may be older than the texts, also after `IF EXISTS`.
  */
 export function renamedTables(
   texts: readonly string[],
@@ -83,7 +83,7 @@ export function renamedTables(
   const renamed: Table[] = [];
   const remove = (table: Table, ifExists?: string): boolean => {
     const isOwn = own.delete(keyOf(table));
-    if (!isOwn && ifExists === undefined) expected.add(keyOf(table));
+    if (!isOwn && (ifExists === undefined || isOnlyOwn)) expected.add(keyOf(table));
     return isOwn;
   };
   const rename = (from: Table, to: Table, ifExists?: string): void => {

@@ -55,5 +55,6 @@ test('a name that the migrations expect in the database shows nothing', () => {
     'ALTER TABLE a RENAME TO t; ALTER TABLE b RENAME TO a; ALTER TABLE t RENAME TO b': 't',
   });
   const own = 'ALTER TABLE IF EXISTS old RENAME TO a; CREATE TABLE b (); ALTER TABLE b RENAME TO c';
-  check(true, { [own]: 'c' }, true);
+  const rebuilt = 'CREATE TABLE new (); DROP TABLE IF EXISTS a; ALTER TABLE new RENAME TO a';
+  check(true, { [own]: 'c', [rebuilt]: '' }, true);
 });
