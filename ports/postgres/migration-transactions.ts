@@ -40,7 +40,7 @@ function cut(
  *
  * @returns `false` if PostgreSQL refuses the transaction
  */
-async function inOne(group: readonly Migration[], { query, apply }: Migrator): Promise<boolean> {
+async function inOne(group: Migration[], { query, apply }: Migrator): Promise<boolean> {
   let failure = await attempt(query, () => apply(group));
   if (failure !== undefined && !hasCode(failure.error, REFUSED) && group.length > 1) {
     const withResets = group.map((each, index) =>
