@@ -8,7 +8,7 @@ target_link_libraries(raft-key-value PUBLIC raft-storage)
 # The parser of HTTP is Debian's source of llhttp, which is C.
 enable_language(C)
 set(toolchain ${CMAKE_CURRENT_SOURCE_DIR}/../.toolchain)
-if(DEFINED ENV{BACKTAB_TOOLCHAIN})
+if(NOT "$ENV{BACKTAB_TOOLCHAIN}" STREQUAL "")
   set(toolchain $ENV{BACKTAB_TOOLCHAIN})
 endif()
 set(llhttp ${toolchain}/llhttp)

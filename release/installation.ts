@@ -23,9 +23,6 @@ export function packagesFor(groups: readonly Group[]): string[] {
   return packageNames().filter((name) => used.includes(name));
 }
 
-/** Ctrl-C would otherwise end this process without its clean-up. */
-const exit = (): never => process.exit(130);
-
 /** While it exists, the processes that this one starts use the installed packages. */
 export class Installation implements Disposable {
   readonly directory = fs.mkdtempSync(join(tmpdir(), 'backtab-installed-'));
@@ -35,7 +32,7 @@ export class Installation implements Disposable {
 
   /** @param tarballs - that of `backtab`, and any others */
   constructor(tarballs: readonly string[]) {
-    process.on('exit', this.#remove).on('SIGINT', exit);
+    process.on('exit', this.#remove);
     // Some upstream suites run as the user nobody.
     fs.chmodSync(this.directory, 0o755);
     for (const file of tarballs) fs.copyFileSync(file, join(this.directory, basename(file)));
@@ -61,7 +58,7 @@ export class Installation implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    process.off('exit', this.#remove).off('SIGINT', exit);
+    process.off('exit', this.#remove);
     this.#remove();
   }
 

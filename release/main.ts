@@ -11,6 +11,7 @@ import { parseArgs } from 'node:util';
 import { root } from '../builder/checkout.ts';
 import { ToolError } from '../builder/errors.ts';
 import type { Group } from '../tests/support/group.ts';
+import { cleanUpOnSignals } from '../tests/support/leftovers.ts';
 import { everyTest, requireLevels, select, unknownWord } from '../tests/support/selection.ts';
 import { mergeFiles, sumsOfPackage } from './dist/checksums.ts';
 import { version } from './dist/manifest.ts';
@@ -130,6 +131,7 @@ try {
   const named = chooseParts(values.parts.match(/\S+/g) ?? []);
   const subjects = values.packages.replaceAll('@backtab/', '').match(/\S+/g) ?? [];
   requireLevels();
+  cleanUpOnSignals();
   const hasPassed = await (subjects.length + words.length === 0
     ? runParts(named)
     : runSome(chooseGroups(named, subjects, words)));

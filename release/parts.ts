@@ -41,11 +41,16 @@ const table = {
     isOfServers,
     about: 'The small servers',
   },
-  'postgres-18': {
+  'test-databases': {
     gates: ['postgres-18'],
     isOfServers,
     about:
-      'Killed browsers and power losses; Vitest 3.1, 4.1 and 5.1, Jest 29.0 and 30.5, pytest with xdist, Django, `go test`, `cargo test` and Playwright 1.66; Node.js 24.0 and 24.13, Bun 1.5, Deno 2.9, pnpm 12, Yarn 4 and Next.js 16.5; [Windows and arm64](#windows-and-arm64)',
+      'PostgreSQL 18 in tests: Vitest 3.1, 4.1 and 5.1, Jest 29.0 and 30.5, pytest with xdist, Django, `go test`, `cargo test` and Playwright 1.66; Node.js 24.0 and 24.13, Bun 1.5, Deno 2.9, pnpm 12, Yarn 4 and Next.js 16.5; [Windows and arm64](#windows-and-arm64)',
+  },
+  'postgres-18': {
+    gates: ['postgres-18'],
+    isOfServers,
+    about: 'PostgreSQL 18 with its client, in pages, and with killed browsers and power losses',
   },
   'postgres-older': {
     gates: ['postgres', 'postgres-17'],

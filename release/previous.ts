@@ -9,8 +9,8 @@ import { ToolError } from '../builder/errors.ts';
 import { openStore } from '../builder/store.ts';
 
 /** The previous release. */
-export const VERSION = '0.3.0';
-const COMMIT = 'e8b1e9a';
+export const VERSION = '0.4.0';
+const COMMIT = '94ea105e';
 
 /** Runs in that commit's tree. These are the steps of its `make dist`, without the SDK, which takes long. */
 const BUILD = `
@@ -35,7 +35,7 @@ function madeBy(commit: string, script: string, ...inputs: string[]) {
       execFileSync('tar', ['-x'], { cwd, input: archive.stdout });
       const env: NodeJS.ProcessEnv = { ...process.env, OUT, CHECKOUT: root, TOOLCHAIN: toolchain };
       // It needs a toolchain of its own, and its make would build nothing for an installed package.
-      // Empty values would not do, since some of its scripts would take an empty path as the toolchain.
+      // Empty values would not do, since the scripts of releases up to 0.4.0 would take an empty path as the toolchain.
       delete env['BACKTAB_TOOLCHAIN'];
       delete env['BACKTAB_INSTALLED'];
       delete env['MAKEFLAGS'];

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../tests/support/sdk.ts';
-import { sourcesOf } from './sources.ts';
+import { filesUsedBy, sourcesOf } from './sources.ts';
 
 const used = {
   'ports/a/a.test.ts': "import '../../tests/helper.ts'; read('notes.md', 'docs/a.md');",
@@ -22,6 +22,7 @@ const unused = [
   'ports/b/recipe.sh',
   'docs/b.md',
   'README.md',
+  '.github/workflows/ci.yml',
   'tests/other.ts',
 ];
 
@@ -36,4 +37,18 @@ test('a test depends on what it names and on all shared files, but not on other 
     sourcesOf(root, [...files, ...unused], ['ports/a/a.test.ts'], ['ports/a']),
     files,
   );
+});
+
+test('a test that reads a workflow depends on all of them, their actions and their script', (t) => {
+  const root = temporaryDirectory(t);
+  const files = [
+    'a.test.ts',
+    '.github/workflows/ci.yml',
+    '.github/actions/a/action.yml',
+    '.ci/run',
+  ];
+  for (const text of ["read('.github/workflows/ci.yml')", "copy('.github')"]) {
+    writeFileSync(join(root, 'a.test.ts'), text);
+    assert.deepEqual([...filesUsedBy(root, [...files, 'README.md'], ['a.test.ts'])], files);
+  }
 });

@@ -12,15 +12,23 @@ const TEST_CODE = /^(tests|ports)\/|\btest(s|ing)?[./]/;
 /** A quoted path, unless it is the key of an object. */
 const QUOTED_PATH = /(?<=['"`])[\w./-]+\.\w+(?=['"`](?!:))/g;
 
+/** The hosted workflows, their actions, and the script that they run. They refer to each other, so they count whole. */
+const WORKFLOW_FILE = /^\.(github|ci)\//;
+const QUOTED_WORKFLOWS = /['"`]\.(github|ci)\b/;
+
 /** What a script imports, starts or reads by name. Not all of these paths exist. */
-function namedBy(root: string, file: string): string[] {
+function namedBy(root: string, file: string, files: readonly string[]): string[] {
   if (!/\.(ts|[cm]?js)$/.test(file)) return [];
-  const paths: string[] = readFileSync(join(root, file), 'utf8').match(QUOTED_PATH) ?? [];
-  return paths.flatMap((path) => {
+  const text = readFileSync(join(root, file), 'utf8');
+  const isTestCode = TEST_CODE.test(file);
+  const paths = (text.match(QUOTED_PATH) ?? []).flatMap((path) => {
     const beside = join(dirname(file), path);
     if (path.startsWith('.')) return beside;
-    return TEST_CODE.test(file) ? [beside, path.replace(/^\//, '')] : [];
+    return isTestCode ? [beside, path.replace(/^\//, '')] : [];
   });
+  // The table names these folders only as those that its tests guard.
+  const readsWorkflows = isTestCode && file !== 'tests/table.ts' && QUOTED_WORKFLOWS.test(text);
+  return readsWorkflows ? [...paths, ...files.filter((each) => WORKFLOW_FILE.test(each))] : paths;
 }
 
 /** Some files, and all of `files` that they import, start or read by name. */
@@ -32,7 +40,7 @@ export function filesUsedBy(
   const all = new Set(files);
   const used = new Set(entries);
   for (const file of used) {
-    for (const path of namedBy(root, file)) if (all.has(path)) used.add(path);
+    for (const path of namedBy(root, file, files)) if (all.has(path)) used.add(path);
   }
   return used;
 }

@@ -13,6 +13,8 @@ function status(pid: number): { parent: number; runs: boolean } | undefined {
   }
 }
 
+export const isRunning = (pid: number): boolean => status(pid)?.runs === true;
+
 /** The process and all its descendants, parents first. */
 export function processTree(root: number): number[] {
   const children = new Map<number, number[]>();
@@ -44,7 +46,7 @@ export async function killTree(root: number): Promise<number> {
   }
   const deadline = Date.now() + 60_000;
   for (const pid of tree) {
-    while (status(pid)?.runs === true) {
+    while (isRunning(pid)) {
       if (Date.now() > deadline) throw new Error(`process ${pid} survives SIGKILL`);
       await delay(10);
     }

@@ -49,6 +49,7 @@ const compiler = { part: 'core-sdk' } as const;
 const packages = { part: 'core-packages' } as const;
 const browsers = { part: 'browsers' } as const;
 const languages = { part: 'languages' } as const;
+const testDatabases = { part: 'test-databases', needs } as const;
 const withRedis = { needs, ports: ['redis'] };
 const withNginx = { part: 'core', ports: ['redis', 'nginx'], seconds: 40 } as const;
 const allOfRust = { setup: ['rust', 'rust-conda'], ports: ['zlib'] };
@@ -608,7 +609,7 @@ const integration = [
   node(
     'nodejs',
     {},
-    more('tests/nodejs/*', 'shim/src/nodejs'),
+    more('tests/nodejs/!(full-server)', 'shim/src/nodejs'),
     basic('tests/nodejs/{api,tool,host-modes}', 'shim/src/nodejs'),
     basic(`${CRASH}/nodejs-kills`, `${DISK} shim/src/nodejs`, {
       ...durability,
@@ -973,12 +974,12 @@ const ofPackages = [
   ),
   node(
     'databases',
-    { needs, ports: ['postgres-18', 'redis'], setup: ['python'] },
+    { ...testDatabases, ports: ['postgres-18', 'redis'], setup: ['python'] },
     long(`${DATABASES}/!(any-language|clock|guide|leases|migration-tools|publishing)`, RUNNERS),
   ),
   node(
     'any-language',
-    { needs, ports: ['postgres-18', 'redis'], setup: ['fixtures', 'go', 'rust'] },
+    { ...testDatabases, ports: ['postgres-18', 'redis'], setup: ['fixtures', 'go', 'rust'] },
     release(`${DATABASES}/any-language`, RUNNERS),
   ),
   forEachPackage(
@@ -1010,7 +1011,11 @@ const ofPackages = [
   node(
     'windows',
     { needs, setup: ['wine'], ports: ['postgres-18', 'redis'], seconds: 150 },
-    release('tests/packages/systems/windows{,-runners,-with}', `shim/src/nodejs ${RUNNERS}`),
+    release(
+      'tests/packages/systems/windows{,-runners,-with}',
+      `shim/src/nodejs ${RUNNERS}`,
+      testDatabases,
+    ),
     release('tests/packages/systems/windows-python', 'shim/src/nodejs', {
       ports: ['python-3.13'],
       seconds: 60,
@@ -1018,7 +1023,7 @@ const ofPackages = [
   ),
   node(
     'arm64',
-    { needs, setup: ['qemu'], ports: ['postgres-18'], seconds: 200 },
+    { ...testDatabases, setup: ['qemu'], ports: ['postgres-18'], seconds: 200 },
     release('tests/packages/systems/arm64', 'shim/src/nodejs'),
   ),
   node(

@@ -46,6 +46,7 @@ jobs:
           - core-sdk
           - core-packages
           - servers
+          - test-databases
           - postgres-18
           - postgres-older
           - postgis

@@ -6,6 +6,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { root, toolchain } from '../../builder/checkout.ts';
 import { inScratch } from '../support/build.ts';
 import { browsers, inIsolatedBrowser, runInTab } from '../support/in-browsers.ts';
 import { median, output, save, table } from '../support/report.ts';
@@ -46,7 +47,6 @@ interface Figures {
 type Run = (program: Program, ...args: string[]) => Promise<string>;
 type Program = 'core' | 'storage' | 'etcd';
 
-const root = join(import.meta.dirname, '../..');
 const native: Record<Program, string> = {
   core: join(root, 'build/native/bench/raft/bench-raft-core'),
   storage: join(root, 'build/native/bench/raft/bench-raft-storage'),
@@ -62,7 +62,6 @@ function loads(batches: readonly number[], sizes: readonly number[]): Load[] {
 
 function buildEtcd(): void {
   execFileSync(join(root, 'sdk/setup.sh'), ['etcd'], { stdio: 'inherit' });
-  const toolchain = process.env.BACKTAB_TOOLCHAIN ?? join(root, '.toolchain');
   execFileSync('go', ['build', '-o', native.etcd, join(import.meta.dirname, 'etcd.go')], {
     env: {
       ...process.env,

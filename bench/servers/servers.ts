@@ -4,9 +4,7 @@ import { once } from 'node:events';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root } from '../../tests/support/tool.ts';
-
-const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? join(root, '.toolchain');
+import { toolchain } from '../../builder/checkout.ts';
 
 export interface Server {
   readonly name: 'redis' | 'memcached' | 'nginx';

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { packTar } from 'modern-tar';
 import { bundle, root } from '../bundling/bundle.ts';
+import { toolchain } from '../../builder/checkout.ts';
 import { readClangHeaders, wasmLlvmPackage } from '../../builder/toolchain/wasm-llvm.ts';
 import { precompileHeaders } from '../../site/src/playground/compiler/builder.ts';
 import type { Download, Manifest } from '../../site/src/playground/compiler/manifest.ts';
@@ -20,7 +21,6 @@ const CLANG_SHA512 =
   'nNIUdoQKrttdSEvO7gpkgczB1fhRtiWEqxYNJHloD9EBf0HBu1bvcYnkTYTmUacXDItRGTFWnogWKnfSe+04Cg==';
 
 process.chdir(root);
-const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? '.toolchain';
 const work = 'build/compiler-parts';
 const output = 'build/compiler';
 

@@ -17,7 +17,7 @@ set(CMAKE_SYSTEM_PROCESSOR wasm32)
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_LIST_DIR}")
 
 get_filename_component(backtab_root "${CMAKE_CURRENT_LIST_DIR}/../.." ABSOLUTE)
-if(DEFINED ENV{BACKTAB_TOOLCHAIN})
+if(NOT "$ENV{BACKTAB_TOOLCHAIN}" STREQUAL "")
   set(backtab_toolchain "$ENV{BACKTAB_TOOLCHAIN}")
 elseif(EXISTS "${backtab_root}/package-lock.json")
   set(backtab_toolchain "${backtab_root}/.toolchain")

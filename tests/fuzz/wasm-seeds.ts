@@ -2,9 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-
-const toolchain = resolve(process.env['BACKTAB_TOOLCHAIN'] ?? '.toolchain');
+import { join } from 'node:path';
+import { toolchain } from '../../builder/checkout.ts';
 
 /** Bytes of the fuzzer's options: none, all passes without threads, and all with threads. */
 const optionBytes = [0b000000, 0b1100111, 0b011111];

@@ -6,12 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { killTree } from '../../site/process-tree.ts';
+import { killProcessesWith } from './leftovers.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'backtab-'));
 /** The tests' /tmp, with its mode, because upstream suites run as the user nobody. */
 const temporary = mkdtempSync(join(tmpdir(), 'backtab-'));
 chmodSync(temporary, 0o1777);
 process.on('exit', () => {
+  killProcessesWith(`TMPDIR=${temporary}`);
   try {
     for (const directory of [scratch, temporary])
       rmSync(directory, { recursive: true, force: true, maxRetries: 20, retryDelay: 100 });

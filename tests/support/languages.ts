@@ -1,9 +1,7 @@
 /** The compilers of Rust and Go, which tests download when they first need them. */
 import { execFileSync } from 'node:child_process';
-import { join, resolve } from 'node:path';
-
-const root = resolve(import.meta.dirname, '../..');
-const toolchain = process.env['BACKTAB_TOOLCHAIN'] ?? join(root, '.toolchain');
+import { join } from 'node:path';
+import { root, toolchain } from '../../builder/checkout.ts';
 
 /** Sets a compiler up, and puts it first in the `PATH` of this process and its children. */
 export function useCompiler(language: 'rust' | 'rust-bare' | 'go' | 'go-oldest'): void {

@@ -3,7 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite, test, type TestContext } from 'node:test';
+import { isRunning } from '../../site/process-tree.ts';
 import { run, runOk, temporaryDirectory } from './sdk.ts';
+import { until } from './until.ts';
 import type { Group, NodeGroup } from './group.ts';
 
 interface Run {
@@ -62,6 +64,32 @@ suite('groups of node:test', () => {
     await runIn(cwd, [nodeGroup(t, 'some', source)], hooks);
     assert.match(readFileSync(join(cwd, 'log'), 'utf8'), /^tools: Go 1\.27\.3\.$/m);
   });
+
+  for (const signal of ['SIGINT', 'SIGTERM']) {
+    test(`${signal} ends what a test has started, also an orphan in its own session`, async (t) => {
+      const source = `import { execFileSync } from 'node:child_process';
+        test('interrupted', async () => {
+          execFileSync('sh', ['-c', 'setsid -f sh -c "echo \\$\\$ >orphan; exec sleep 600" >&- 2>&-']);
+          await until(() => fs.existsSync('orphan') && fs.readFileSync('orphan', 'utf8') !== '');
+          fs.writeFileSync('test', String(process.pid));
+          // As with Ctrl-C, the reaper of orphans can die before the runner has the signal.
+          const parentOf = (pid) => +fs.readFileSync('/proc/' + pid + '/stat', 'utf8').split(') ')[1].split(' ')[1];
+          let reaper = process.pid;
+          while (fs.readFileSync('/proc/' + reaper + '/comm', 'utf8') !== 'tini\\n') reaper = parentOf(reaper);
+          process.kill(reaper, 'SIGKILL');
+          process.kill(Number(process.env.RUNNER), '${signal}');
+          await until(() => false);
+        });`;
+      const cwd = temporaryDirectory(t);
+      const hooks = '{ recall() { process.env.RUNNER = process.pid; } }';
+      const { status } = await runIn(cwd, [nodeGroup(t, 'some', source)], hooks);
+      assert.equal(status, signal === 'SIGINT' ? 130 : 143);
+      for (const file of ['orphan', 'test']) {
+        const pid = Number(readFileSync(join(cwd, file), 'utf8'));
+        await until(`the ${file} has ended`, () => !isRunning(pid));
+      }
+    });
+  }
 
   test('skipped tests and groups are listed with their reasons', async (t) => {
     const source = `${passing}

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { causeOf, execute, say, type Execution } from './execute.ts';
 import { runJob, sayFailure, titleOf, type Outcome } from './job.ts';
 import { jobsOf, programs, type Build, type Job, type Group } from './group.ts';
+import { cleanUpOnSignals } from './leftovers.ts';
 import type { Failure } from './reporter.ts';
 import { requireProgram } from './requirements.ts';
 import { numberSetting } from './settings.ts';
@@ -100,6 +101,7 @@ async function runQueue(jobs: readonly Job[], run: (job: Job) => Promise<void>):
 /** A group whose build fails has one failed result, and the other groups still run. */
 export async function runGroups(groups: readonly Group[], hooks: Hooks = {}): Promise<Result[]> {
   requireProgram('tini', 'tini');
+  cleanUpOnSignals();
   await buildAhead(groups);
   const results: Result[] = [];
   const jobs: Job[] = [];

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { toolchain } from '../../../builder/checkout.ts';
 import { Reader } from '../../../shim/src/abi/component.ts';
 import { CoreModule } from '../../../shim/src/abi/core-module.ts';
 import { ORIGINS_SECTION } from '../../../shim/src/abi/dwarf/origins.ts';
@@ -11,9 +12,6 @@ import { concatenate } from '../../../shim/src/concatenate.ts';
 import type { Random } from '../../../shim/src/disk/testing/random.ts';
 import type { Fuzzer } from './main.ts';
 import { mutateBytes, repeat, sectionsOf, withSections, type Bytes } from './mutate.ts';
-
-const toolchain =
-  process.env['BACKTAB_TOOLCHAIN'] ?? join(import.meta.dirname, '../../../.toolchain');
 
 const source = `
   volatile int sink;
