@@ -74,3 +74,13 @@ find_path(${name}_header ${name}.h)`,
     if (setup.isWrapped) assert.match(output, /pkg-config 1\/\n/, watched);
   });
 }
+
+test('an empty BACKTAB_TOOLCHAIN means the default', async (t) => {
+  const project = new Project(t, {
+    'CMakeLists.txt': `${heading('C')}add_executable(main main.c)`,
+    'main.c': '#include <stdio.h>\nint main(void) { puts("built"); }',
+  });
+  project.env['BACKTAB_TOOLCHAIN'] = '';
+  await project.build({ name: 'Ninja', isNew: false, isWrapped: false, generator: 'Ninja' }, '.');
+  assert.equal(await project.outputOf('build/main'), 'built\n');
+});
