@@ -9,7 +9,7 @@ import { ServerProject } from '../../../release/servers/packed.ts';
 import { StaticHost } from '../../../tests/browser/hosting/static-host.ts';
 import { run, untilIn } from '../../../tests/browser/sharing/site.ts';
 import { write } from '../../../tests/packages/databases/project.ts';
-import { blocksOf } from '../../../tests/packages/docs/blocks.ts';
+import { blocksOf, edition } from '../../../tests/packages/docs/blocks.ts';
 import { startFreshBrowser } from '../../../tests/support/browser.ts';
 import { runOk } from '../../../tests/support/sdk.ts';
 import { browserSetting } from '../../../tests/support/settings.ts';
@@ -25,13 +25,15 @@ await runOk('npm', ['install', '--no-audit', '--no-fund', '--prefix', 'libraries
 for (const name of readdirSync(join(cwd, 'libraries/node_modules')))
   renameSync(join(cwd, 'libraries/node_modules', name), join(cwd, 'node_modules', name));
 for (const { file, text } of blocksOf('docs/guide/front-end.md')) if (file) write(cwd, file, text);
+// Releases up to 0.4.0 have a rescue without roles and checks, and no backup.
+const hasBackup = edition?.startsWith('94ea105e') !== true;
 write(
   cwd,
   'index.html',
   `<ul></ul><script type="module">
   window.load = { db: () => import('./db.js'), list: () => import('./list.js'),
     kysely: () => import('./kysely.js'), rescue: () => import('./rescue.js'),
-    backup: () => import('./backup.js') };
+    ${hasBackup ? "backup: () => import('./backup.js')" : ''} };
 </script>`,
 );
 
@@ -112,58 +114,59 @@ const STATE = `server.psql(['-Atc', ${JSON.stringify(`TABLE notes; TABLE pg_poli
   SELECT roleid::regrole::text, member::regrole::text, set_option FROM pg_auth_members ORDER BY 1, 2;
   SELECT relowner::regrole, relacl FROM pg_class WHERE relname = 'notes'`)}])`;
 
-test('the rescue keeps roles, and keeps the disk if the dump does not load', async (t) => {
-  const open = await visitor(t);
-  const tab = await open(1);
-  const stateOfDisk = async (): Promise<unknown> =>
-    await run(
-      await open(1),
-      `const { server } = await load.db(); return await ${STATE}.finally(() => server.stop())`,
-    );
-  const before = await run(
-    tab,
-    `const { server } = await load.db(); await server.query(${JSON.stringify(ROLES)});
+if (hasBackup) {
+  test('the rescue keeps roles, and keeps the disk if the dump does not load', async (t) => {
+    const open = await visitor(t);
+    const tab = await open(1);
+    const stateOfDisk = async (): Promise<unknown> =>
+      await run(
+        await open(1),
+        `const { server } = await load.db(); return await ${STATE}.finally(() => server.stop())`,
+      );
+    const before = await run(
+      tab,
+      `const { server } = await load.db(); await server.query(${JSON.stringify(ROLES)});
     return await ${STATE}.finally(() => server.stop())`,
-  );
-  const errors = await run(
-    tab,
-    `rescue = await load.rescue(); dump = await rescue.dumpWhatMatters();
+    );
+    const errors = await run(
+      tab,
+      `rescue = await load.rescue(); dump = await rescue.dumpWhatMatters();
     const [text, errors] = [await dump.text(), []];
     for (const bad of [text.replace(/^CREATE ROLE ada.*/m, ''), text.slice(0, text.indexOf('COPY public.notes')), '',
       text.replaceAll('notes', 'other'), text.replace('keep me\\n', '')])
       errors.push(await rescue.replaceDisk(new File([bad], 'bad.sql')).catch(String));
     return errors.join()`,
-  );
-  assert.match(
-    String(errors),
-    /"ada" does not.*incomplete.*incomplete.*"notes" does not.*no notes/s,
-  );
-  assert.equal(await stateOfDisk(), before);
-  await run(tab, 'await rescue.replaceDisk(dump)');
-  assert.equal(await stateOfDisk(), before);
+    );
+    assert.match(
+      String(errors),
+      /"ada" does not.*incomplete.*incomplete.*"notes" does not.*no notes/s,
+    );
+    assert.equal(await stateOfDisk(), before);
+    await run(tab, 'await rescue.replaceDisk(dump)');
+    assert.equal(await stateOfDisk(), before);
 
-  // The visitor can save even a dump that does not load.
-  const saved = await run(
-    await open(1),
-    `const { server } = await load.db();
+    // The visitor can save even a dump that does not load.
+    const saved = await run(
+      await open(1),
+      `const { server } = await load.db();
     await server.query(\`CREATE FUNCTION ok() RETURNS bool RETURN true; ALTER TABLE notes ADD CHECK (ok());
       CREATE OR REPLACE FUNCTION ok() RETURNS bool RETURN false\`).finally(() => server.stop());
     const { dumpWhatMatters, replaceDisk } = await load.rescue();
     const dump = await dumpWhatMatters();
     return await replaceDisk(dump).catch(String) + await dump.text()`,
-  );
-  assert.match(String(saved), /violates check constraint.*keep me/s);
-});
+    );
+    assert.match(String(saved), /violates check constraint.*keep me/s);
+  });
 
-test('an exported file replaces the data of all tabs, unless it is cut', async (t) => {
-  const open = await visitor(t);
-  const [owner, other] = [await open(1), await open(1)];
-  for (const tab of [owner, other]) await run(tab, '({ server } = await load.db())');
-  await run(owner, `await server.query(${JSON.stringify(ROLES)})`);
-  const before = await run(owner, `return await ${STATE}`);
-  const notes = await run(
-    other,
-    `backup = await load.backup();
+  test('an exported file replaces the data of all tabs, unless it is cut', async (t) => {
+    const open = await visitor(t);
+    const [owner, other] = [await open(1), await open(1)];
+    for (const tab of [owner, other]) await run(tab, '({ server } = await load.db())');
+    await run(owner, `await server.query(${JSON.stringify(ROLES)})`);
+    const before = await run(owner, `return await ${STATE}`);
+    const notes = await run(
+      other,
+      `backup = await load.backup();
     // The link's file, in place of its download.
     const href = new Promise((resolve) => (HTMLAnchorElement.prototype.click = function () { resolve(this.href); }));
     await backup.exportNotes(server);
@@ -171,11 +174,12 @@ test('an exported file replaces the data of all tabs, unless it is cut', async (
     await server.query("UPDATE notes SET body = 'later'");
     const error = await backup.importNotes(server, file.slice(0, -200)).catch(String);
     return [error, (await server.query('TABLE notes')).rows]`,
-  );
-  assert.deepEqual(notes, ['Error: The backup is incomplete.', [{ body: 'later' }]]);
-  await run(other, 'await backup.importNotes(server, file)');
-  assert.equal(await run(owner, `return await ${STATE}`), before);
-});
+    );
+    assert.deepEqual(notes, ['Error: The backup is incomplete.', [{ body: 'later' }]]);
+    await run(other, 'await backup.importNotes(server, file)');
+    assert.equal(await run(owner, `return await ${STATE}`), before);
+  });
+}
 
 test("Kysely's migrator runs once from two new tabs beside an old one", async (t) => {
   const open = await visitor(t);
