@@ -100,6 +100,23 @@ suite('further sessions, and profiles', () => {
     });
   }
 
+  test('disassembly fails, and the session goes on', async () => {
+    const dialog: Exchange[] = [
+      [`b ${at('first')}`],
+      ['continue', at('first')],
+      ['disassemble'],
+      ['disassemble --name Deposit'],
+      ['x/4i $pc'],
+      ['stepi', at('first')],
+      ['step', 'amount=42', at('deposit')],
+      ['bt', at('deposit'), at('first')],
+      ['p account->balance', '10'],
+    ];
+    const errors = /(error: Unable to find Disassembler.*\n){2}/i;
+    const output = converse([await build(PLAIN), 'assert', ...SEED], 1, dialog, {}, errors);
+    assert.doesNotMatch(output, /unreachable/);
+  });
+
   test('a child that crashes has its own memory', async () => {
     converse([await build(REWRITTEN), 'pass', 'divide', ...SEED], 0, [
       [`b ${at('fail')}`],

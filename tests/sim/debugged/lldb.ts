@@ -25,12 +25,17 @@ export function at(comment: string, source = 'bank.c'): string {
 /** A command, and what its answer contains, in order. */
 export type Exchange = readonly [command: string, ...expected: string[]];
 
-/** Returns the standard output of `backtab sim --debug`, whose status must be `status`. */
+/**
+ * Returns the standard output of `backtab sim --debug`, whose status must be `status`.
+ *
+ * @param errors - what its standard error must match
+ */
 export function converse(
   args: readonly string[],
   status: number,
   dialog: readonly Exchange[],
   env = {},
+  errors?: RegExp,
 ): string {
   const input = dialog.map(([command]) => `${command}\n`).join('');
   const result = spawnSync(node, [tool, 'sim', '--debug', ...args], {
@@ -50,6 +55,7 @@ export function converse(
     }
   }
   assert.doesNotMatch(result.stderr, /the run differs/);
+  if (errors) assert.match(result.stderr, errors);
   assert.equal(result.status, status, result.stderr);
   return result.stdout;
 }

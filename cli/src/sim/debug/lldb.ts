@@ -28,8 +28,9 @@ export function findLldb(): string {
 
 /** The commands that connect LLDB to the stub. */
 export function connectCommands(host: string, port: number): string {
-  // Symbol files have no instructions.
-  return `settings set target.use-fast-stepping false
+  // Symbol files have zeros for instructions, which a disassembler would show as `unreachable`.
+  return `plugin disable disassembler
+settings set target.use-fast-stepping false
 settings set stop-disassembly-display never
 settings set plugin.process.gdb-remote.packet-timeout 60
 process connect --plugin gdb-remote connect://${host}:${port}
