@@ -25,6 +25,7 @@ import {
   textOf,
   timeout,
 } from '../testing/sockets.ts';
+import type { UdpSocket } from '../udp/udp.ts';
 
 const A = '10.0.0.1';
 const B = '10.0.0.2';
@@ -50,6 +51,12 @@ async function pair(
   const near = await network.passing(connected(a, at(B, 7000)));
   const far = await accepted(listener);
   return { a, b, near, far };
+}
+
+function bound(node: Stack, port: number): UdpSocket {
+  const socket = node.udpSocket('ipv4');
+  socket.bind(at('0.0.0.0', port));
+  return socket;
 }
 
 function received({ connection }: Connected): string {
@@ -159,6 +166,43 @@ suite('Faults', () => {
     await network.settle();
     assert.equal(textOf(to.receive()?.payload ?? bytesOf('')), 'found');
     assert.equal(to.receive(), undefined);
+  });
+
+  for (const everyone of ['224.0.0.1', '255.255.255.255']) {
+    faulty(`a cut and a freeze also stop datagrams to ${everyone}`, async (network) => {
+      const nodes = [await network.node(), await network.node(), await network.node()];
+      const sockets = nodes.map((node) => bound(node, 7000));
+      const reached = async (): Promise<boolean[]> => {
+        sockets[0]?.send(bytesOf('to all'), at(everyone, 7000));
+        await network.settle();
+        return sockets.map((socket) => socket.receive() !== undefined);
+      };
+      network.faults.cut(A, B);
+      assert.deepEqual(await reached(), [true, false, true]);
+      network.faults.heal();
+      network.faults.freeze(B);
+      assert.deepEqual(await reached(), [true, false, true]);
+    });
+  }
+
+  faulty('the answer that a port is closed travels the way back', async (network) => {
+    const [a, b] = [await network.node(), await network.node()];
+    const client = bound(a, 7000);
+    client.connect(at(B, 9));
+    const knock = (): Promise<void> => (client.send(bytesOf('?'), undefined), network.settle());
+    network.faults.cutOneWay(B, A);
+    await knock();
+    assert.equal(client.receive(), undefined);
+    network.faults.heal();
+    await knock();
+    assert.throws(() => client.receive(), netError('ECONNREFUSED'));
+
+    // That answer was the first frame for the node, which must still know its own address.
+    const server = bound(a, 7001);
+    network.faults.freeze(A);
+    bound(b, 7000).send(bytesOf('held'), at(A, 7001));
+    await network.settle();
+    assert.equal(server.receive(), undefined);
   });
 
   faulty('60 s without progress end a connection that waits, on both ends', async (network) => {

@@ -2,7 +2,7 @@ import type { Host } from '../../host/host.ts';
 import { randomFraction } from '../../host/random.ts';
 import { formatAddress, hostAddress, hostNumber, type SocketAddress } from '../address.ts';
 import type { Clock } from '../../host/clock.ts';
-import { connectionChannel, isTrunk } from '../directory/directory.ts';
+import { connectionChannel, isTrunk, resourceName } from '../directory/directory.ts';
 import { decodeConnectionFrame, decodeControlFrame } from '../frame.ts';
 import { costOf, MAX_IN_FLIGHT } from '../udp/outbound-flow.ts';
 import { type Carrier, type Channel, withHeadroom } from './carrier.ts';
@@ -35,7 +35,7 @@ export class FaultyCarrier implements Carrier {
   #plan = noFaults;
   /** Whether the plan is empty, and no frame of an earlier plan waits. */
   #isHealed = true;
-  /** The node's address, once a frame has shown it. A multicast datagram does not. */
+  /** The node's address, once a frame has shown it. */
   #self = '';
 
   constructor(host: Host, base: Carrier, network: string) {
@@ -84,17 +84,29 @@ export class FaultyCarrier implements Carrier {
     if (known !== undefined) return known;
     const control = decodeControlFrame(frame);
     if (control === undefined) return undefined;
-    const [self, peer] = isSent
-      ? [control.source, control.destination]
-      : [control.destination, control.source];
-    this.#self = nodeOf(self) || this.#self;
-    const ends = { self: this.#self, peer: nodeOf(peer) };
+    // An UNREACHABLE has the addresses of the datagram that it answers.
+    const [from, to] =
+      control.type === 'unreachable'
+        ? [control.destination, control.source]
+        : [control.source, control.destination];
+    // The destination of a multicast datagram is no node, but each copy is on its receiver's channel.
+    const [sender, receiver] = [nodeOf(from), nodeOf(to) || this.#ownerOf(name)];
+    const [self, peer] = isSent ? [sender, receiver] : [receiver, sender];
+    // Only the first counts: a channel to another node also brings what third nodes send there.
+    this.#self ||= self;
+    const ends = { self: self || this.#self, peer };
     if (control.type === 'trunk') this.#ends.set(name, ends);
     if (control.type === 'syn') {
       this.#ends.set(connectionChannel(this.#network, control.token), ends);
       if (this.#ends.size > REMEMBERED_HANDSHAKES + this.#channels.size) this.#forgetOne();
     }
     return ends;
+  }
+
+  /** The address of the node that a channel belongs to; empty for other kinds of channel. */
+  #ownerOf(name: string): string {
+    const prefix = resourceName('node', this.#network, '');
+    return name.startsWith(prefix) ? name.slice(prefix.length) : '';
   }
 
   /** Forgets the oldest ends of which no channel is open. */
