@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { test, type TestContext } from 'node:test';
 import { type Disk, MemoryStore, openDisk, writeFile } from '../disk/index.ts';
 import { WebLocks } from '../host/locks.ts';
 import { testHost } from '../host/testing/hosts.ts';
 import { carrierOver } from '../net/carrier/broadcastchannel.ts';
+import type { FaultPlan } from '../net/carrier/fault-plan.ts';
 import { Stack } from '../net/stack.ts';
 import {
   accepted,
@@ -102,6 +104,19 @@ test('a link is cut once the promise resolves, and heals', async (t) => {
   assert.equal(far.connection.available(), 0);
   await faults.heal('b', 'a');
   assert.equal(textOf(await receiveExactly(far, 4)), 'held');
+});
+
+test('nodes never see the state between changes that are made together', async (t) => {
+  const fixture = new Fixture(t);
+  const faults = fixture.faults();
+  await faults.cut('10.0.0.1', '10.0.0.2');
+  const channel = new BroadcastChannel(`backtab/1/faults/${fixture.network}`);
+  t.after(() => channel.close());
+  const published = once(channel, 'message');
+  await Promise.all([faults.heal('10.0.0.1'), faults.cutOneWay('10.0.0.1', '10.0.0.2')]);
+  // cast: a channel's events are messages, and only plans are posted while there is no node.
+  const [{ data }] = (await published) as [MessageEvent<{ plan: FaultPlan }>];
+  assert.deepEqual(data.plan.links, [{ from: '10.0.0.1', to: '10.0.0.2', cut: true }]);
 });
 
 test('a name stays cut when a node with another address takes it', async (t) => {

@@ -13,15 +13,17 @@ import { platform } from './platform.ts';
  * IPv4 address, and `*` in a pair matches any node.
  *
  * Each method resolves once all those nodes have applied the change, and never rejects. It throws a
- * `TypeError` for an invalid argument. A node that starts later applies the faults before it opens
- * its disks. Faults end with `heal()`, with `close()`, or when the page closes. Faults from several
- * pages are combined.
+ * `TypeError` for an invalid argument. Each node applies calls with no `await` between them as one
+ * change. A node that starts later applies the faults before it opens its disks. Faults end with
+ * `heal()`, with `close()`, or when the page closes. Faults from several pages are combined.
  */
 export class Faults extends FaultControl<Promise<void>> {
   readonly #network: string;
   readonly #group: FaultGroup;
   #disks: Readonly<Record<string, StoreFaults>> = {};
   #nodes = 0;
+  /** The publication that will include a change that is made now. */
+  #nextPublication: Promise<void> | undefined;
   #isClosed = false;
 
   /**
@@ -74,13 +76,15 @@ export class Faults extends FaultControl<Promise<void>> {
     this.#group.leave();
   }
 
-  protected async publish(): Promise<void> {
-    const plan: NodeFaultPlan = { ...this.plan, disks: this.#disks };
-    if (
-      this.#isClosed &&
-      plan.links.length + plan.frozen.length + Object.keys(plan.disks).length > 0
-    )
+  protected publish(): Promise<void> {
+    const { links, frozen } = this.plan;
+    if (this.#isClosed && links.length + frozen.length + Object.keys(this.#disks).length > 0)
       warnOnce('a Faults that was closed has no effect; make a new one');
-    this.#nodes = await this.#group.tell({ type: 'plan', plan });
+    // A node that got each step of `heal` and `cut` would send over the link in between.
+    return (this.#nextPublication ??= Promise.resolve().then(async () => {
+      this.#nextPublication = undefined;
+      const plan: NodeFaultPlan = { ...this.plan, disks: this.#disks };
+      this.#nodes = await this.#group.tell({ type: 'plan', plan });
+    }));
   }
 }

@@ -95,6 +95,59 @@ export function testFaults(name: BrowserName): void {
       assert.equal((await far.ended).stdout, 'sent 100000, back 100000\n');
       assert.equal((await server.ended).status, 0);
     });
+
+    test('no datagram of a busy node crosses a cut, even while the cut is renewed', async () => {
+      const echo = await run('peer', ['datagrams', '7000'], { name: 'echo' });
+      await echo.printed(/^bound/m);
+      const crossed = await control.evaluate(async (url) => {
+        // cast: the package that the page serves is the one whose types are imported above.
+        const { network } = (await import(url)) as typeof backtab;
+        const { faults } = globalThis;
+        const crossed = { cut: 0, renewed: 0 };
+        const members: backtab.Network[] = [];
+        // Each round has its own client, whose link stays cut: a late answer would pass a healed one.
+        for (let round = 0; round < 20; round++) {
+          const name = `client${round}`;
+          const member = network('default', { name });
+          members.push(member);
+          const socket = new member.UDPSocket({ remoteAddress: 'echo', remotePort: 7000 });
+          const { readable, writable } = await socket.opened;
+          const writer = writable.getWriter();
+          const send = async (phase: string, count: number): Promise<void> => {
+            const data = new TextEncoder().encode(phase);
+            for (let sent = 0; sent < count; sent++) await writer.write({ data });
+          };
+          const answered = Promise.withResolvers<undefined>();
+          const write = ({ data }: { data: BufferSource }): void => {
+            const phase = new TextDecoder().decode(data).split(' ')[1];
+            if (phase === 'cut' || phase === 'renewed') crossed[phase]++;
+            answered.resolve(undefined);
+          };
+          readable.pipeTo(new WritableStream({ write })).catch(() => undefined);
+          // After 256 datagrams, a flow moves to a channel of its own.
+          await send('open', round % 2 === 0 ? 1 : 600);
+          await answered.promise;
+          await send('open', 100);
+          await faults.cutOneWay('echo', name);
+          await send('cut', 100);
+          // The first rounds test the cut alone.
+          for (let turn = 0; round >= 10 && turn < 5; turn++) {
+            const renewal = Promise.all([faults.heal('echo', name), faults.cut('echo', name)]);
+            const progress = { isDone: false };
+            void renewal.then(() => (progress.isDone = true));
+            while (!progress.isDone) {
+              await send('renewed', 5);
+              await new Promise((resolve) => setTimeout(resolve));
+            }
+          }
+        }
+        await Promise.all(members.map((member) => member.leave()));
+        return crossed;
+      }, '/shim/dist/index.js');
+      await echo.kill('worker');
+      await heal();
+      assert.deepEqual(crossed, { cut: 0, renewed: 0 });
+    });
   });
 }
 
