@@ -89,6 +89,8 @@ suite('with the compiler', () => {
   // The first build can take longer than the page's waits.
   before(makePlayground);
   const click = (selector: string): Promise<void> => page.locator(selector).click();
+  const faultsApplied = (): Promise<unknown> =>
+    page.waitForFunction(() => document.querySelector('#faults [aria-busy="true"]') === null);
   const marked = async (): Promise<string | undefined> =>
     (await page.waitForSelector('.cm-lintRange-error'))?.evaluate((each) => each.textContent);
 
@@ -114,6 +116,7 @@ suite('with the compiler', () => {
 
   test('a full disk fails the program, and erasing the disk restarts it', async () => {
     await page.select('#faults [data-part="disks"] select', 'full');
+    await faultsApplied();
     await playground.enter('notes', 'one more');
     await playground.printed('notes', 'No space left on device');
     await click('#faults [type="reset"]');
@@ -174,6 +177,7 @@ suite('with the compiler', () => {
     await playground.run();
     for (const node of ['n1', 'n2', 'n3']) await playground.printed(node, 'counter is 0');
     for (const link of [1, 2]) await click(`[data-part="cuts"] label:nth-child(${link}) input`);
+    await faultsApplied();
     await playground.enter('n1', '\n');
     await playground.printed('n1', 'counter is 2');
     await playground.enter('n2', '');
@@ -181,6 +185,37 @@ suite('with the compiler', () => {
     assert.doesNotMatch(await textOf('section.node[aria-label="n3"]'), /counter\sis\s[23]/);
     await click('#faults [type="reset"]');
     for (const node of ['n1', 'n2', 'n3']) await playground.printed(node, 'counter is 3');
+  });
+
+  test('a control shows its fault only once the nodes have applied it', async () => {
+    await playground.open(`${url}#example=counter`);
+    await playground.run();
+    await playground.printed('n1', 'counter is');
+    const shown = (): Promise<unknown> =>
+      page.$eval('#faults', (form) => [
+        form.querySelector('input:checked:not(:indeterminate)') !== null,
+        ...[...form.querySelectorAll('select')]
+          .slice(0, 2)
+          .map((menu) => menu.selectedOptions[0]?.label),
+      ]);
+    // This lock stands for a node that is too busy to answer.
+    const busyNode = await page.evaluateHandle(
+      () =>
+        new Promise<{ leave: (value?: unknown) => void }>((held) => {
+          void navigator.locks.request(
+            'backtab/1/faults/playground/busy',
+            () => new Promise((leave) => held({ leave })),
+          );
+        }),
+    );
+    await click('[data-part="cuts"] input');
+    await page.select('#faults [data-part="delay"]', '20');
+    await page.select('#faults [data-part="disks"] select', 'slow (500 ms)');
+    assert.deepEqual(await shown(), [false, 'applying…', 'applying…']);
+    await busyNode.evaluate(({ leave }) => leave());
+    await faultsApplied();
+    assert.deepEqual(await shown(), [true, '20 to 30 ms', 'slow (500 ms)']);
+    await click('#faults [type="reset"]');
   });
 
   test('an error is marked in the editor, and its position leads there', async () => {

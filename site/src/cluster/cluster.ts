@@ -66,8 +66,8 @@ export class Cluster {
     );
     this.network = network(name, { carrier: 'auto' });
     this.#faults = new Faults(name);
-    this.links = new Links(this.#faults, usualDelayMs(setup), () =>
-      this.reports.tell({ cuts: this.links.cuts }),
+    this.links = new Links(this.#faults, usualDelayMs(setup), (cuts) =>
+      this.reports.tell({ cuts }),
     );
     this.reports = new Reports((from, to) => ({
       open: !this.links.isCut(from, to) && this.isReachable(from) && this.isReachable(to),
@@ -175,9 +175,11 @@ export class Cluster {
     const member = this.#memberOf(id);
     if (member.frozen === frozen) return;
     member.frozen = frozen;
+    await (frozen ? this.#faults.freeze(hostOf(id)) : this.#faults.unfreeze(hostOf(id)));
+    // It may have been removed meanwhile.
+    if (this.#members.get(id) !== member) return;
     this.reports.tell({ trace: `0.0 action: 0 pause ${id} 0 ${frozen ? 1 : 0}` });
     this.reports.tell({ node: { id, up: member.up, paused_until_us: frozen ? Infinity : 0 } });
-    await (frozen ? this.#faults.freeze(hostOf(id)) : this.#faults.unfreeze(hostOf(id)));
   }
 
   /** Replaces the faults of a node's disk; `{}` ends them. */

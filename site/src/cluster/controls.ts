@@ -1,3 +1,4 @@
+import { applyOnChange } from '../fault-control.ts';
 import { byId } from '../part.ts';
 import { leaderOf } from '../raft/history.ts';
 import type { Cluster } from './cluster.ts';
@@ -44,7 +45,7 @@ export function listenToControls(cluster: Cluster, view: View, say: (text: strin
     for (const id of down) cluster.startNode(id);
   });
   const delay = byId('delay', HTMLSelectElement);
-  delay.onchange = () => void links.slow(cluster.ids, Number(delay.value));
+  applyOnChange(delay, () => links.slow(cluster.ids, Number(delay.value)));
 
   on('start-over', async () => {
     if (cluster.elsewhere !== undefined) {

@@ -20,10 +20,13 @@ export const waysOf = (id: number, others: readonly number[]): Way[] =>
 /** One way between two nodes, as a text. */
 const nameOf = (from: number, to: number): string => `${from}>${to}`;
 
+/** Takes the cuts that the nodes have applied. */
+type OnCut = (cuts: readonly RecordedCut[]) => void;
+
 /** What is wrong with the links between nodes. Their clients, and this page, always reach them. */
 export class Links {
   readonly #faults: Faults;
-  readonly #onCut: () => void;
+  readonly #onCut: OnCut;
   readonly #hostOf: (id: number) => string;
   readonly #cuts = new Set<string>();
   /** The nodes on the other side of a split network. */
@@ -32,13 +35,15 @@ export class Links {
   /** Whether it is this tab that makes messages take as long as they usually do. */
   #makesUsualDelay = false;
   #moreDelayMs = 0;
+  /** Resolves once the latest change of the cuts is in force. */
+  #applied = Promise.resolve();
 
   /**
    * @param usualDelayMs - how long messages take when nothing is wrong
    * @param onCut - called when ways were cut or mended
    * @param nameOfNode - gives the name that a node has in the network
    */
-  constructor(faults: Faults, usualDelayMs: number, onCut: () => void, nameOfNode = hostOf) {
+  constructor(faults: Faults, usualDelayMs: number, onCut: OnCut, nameOfNode = hostOf) {
     this.#hostOf = nameOfNode;
     this.#faults = faults;
     this.#usualDelayMs = usualDelayMs;
@@ -62,16 +67,18 @@ export class Links {
     return this.#cuts.has(nameOf(from, to));
   }
 
-  /** Cuts ways, or mends them; the others stay as they are. */
-  async set(ways: Iterable<Way>, cut: boolean): Promise<void> {
+  /** Cuts ways, or mends them; the others stay as they are. Resolves once that is in force. */
+  set(ways: Iterable<Way>, cut: boolean): Promise<void> {
     const changed = [...ways].filter(([from, to]) => this.isCut(from, to) !== cut);
-    if (changed.length === 0) return;
+    if (changed.length === 0) return this.#applied;
     for (const [from, to] of changed) {
       if (cut) this.#cuts.add(nameOf(from, to));
       else this.#cuts.delete(nameOf(from, to));
     }
-    await Promise.all(changed.map(([from, to]) => this.#apply(from, to)));
-    this.#onCut();
+    // When the nodes answer, there may be later cuts that they have not applied yet.
+    const { cuts } = this;
+    const told = Promise.all(changed.map(([from, to]) => this.#apply(from, to)));
+    return (this.#applied = told.then(() => this.#onCut(cuts)));
   }
 
   /** Moves a node to the other side of a split network. */
@@ -147,6 +154,7 @@ export class Links {
   /** Makes what the faults say of two nodes what it is here. */
   async #apply(a: number, b: number): Promise<void> {
     const [first, second] = [this.#hostOf(a), this.#hostOf(b)];
+    // With no `await` between these calls, the nodes never see the healed link.
     const told = [this.#faults.heal(first, second)];
     const delayMs = this.#ownDelayMs;
     if (delayMs > 0) told.push(this.#faults.delay(first, second, delayMs, Math.round(delayMs / 2)));

@@ -1,5 +1,6 @@
 import { Faults, type StoreFaults } from '../../../shim/src/index.ts';
 import { Links, waysOf } from '../cluster/links.ts';
+import { applyOnChange } from '../fault-control.ts';
 import { part } from '../part.ts';
 
 const diskFaults: Readonly<Record<string, StoreFaults>> = {
@@ -39,20 +40,20 @@ export class FaultPanel {
     const cuts = pairs.map(([a, b]) => {
       const box = document.createElement('input');
       box.type = 'checkbox';
-      box.onchange = () => void links.set(waysOf(a, [b]), box.checked);
+      applyOnChange(box, () => links.set(waysOf(a, [b]), box.checked));
       return labelled(box, ` ${nameOf(a)} – ${nameOf(b)}`);
     });
     const disks = names.map((name) => {
       const choice = document.createElement('select');
       choice.append(...Object.keys(diskFaults).map((fault) => new Option(fault)));
-      choice.onchange = () => void this.#faults.disk(name, diskFaults[choice.value] ?? {});
+      applyOnChange(choice, () => this.#faults.disk(name, diskFaults[choice.value] ?? {}));
       return labelled(`${name} `, choice);
     });
     this.#part('cuts').replaceChildren(...cuts);
     this.#part('disks').replaceChildren(...disks);
     this.#part('links').hidden = pairs.length === 0;
     this.#delay.value = '0';
-    this.#delay.onchange = () => void links.slow(ids, Number(this.#delay.value));
+    applyOnChange(this.#delay, () => links.slow(ids, Number(this.#delay.value)));
     this.#form.onreset = () =>
       void Promise.all([links.slow(ids, 0), links.mend(), this.#faults.heal()]);
     await this.#faults.heal();
