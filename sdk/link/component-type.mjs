@@ -19,7 +19,7 @@ const emptyModule = Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0);
 const embedded = await componentEmbed({
   binary: emptyModule,
   witSource: await readFile(witPath, 'utf8'),
-  worldName,
+  world: worldName,
 });
 const [section] = Module.customSections(new Module(new Uint8Array(embedded)), 'component-type');
 if (section === undefined) {

@@ -18,7 +18,7 @@ export type Type =
   | { readonly kind: 'resource'; readonly resource: ResourceType }
   | FunctionType
   | InstanceType
-  | { readonly kind: 'component' };
+  | { readonly kind: 'component'; readonly exports: InstanceType['exports'] };
 
 /** The type of an instance: what its exports are. Those that are no type, function or instance are left out. */
 export interface InstanceType {
@@ -69,8 +69,7 @@ export function readType(
     case 0x43:
       return withinLimits({ ...readFunctionType(reader, scope), isAsync: form === 0x43 });
     case 0x41:
-      readDeclarations(reader, scope);
-      return { kind: 'component' };
+      return { kind: 'component', exports: readDeclarations(reader, scope) };
     case 0x42:
       return { kind: 'instance', exports: readDeclarations(reader, scope) };
     case 0x3f:

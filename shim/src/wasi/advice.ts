@@ -1,5 +1,6 @@
 /** What to tell the owner of a program that is neither a command nor a library. */
 import { componentSections, type CoreImport, type ModuleOutline } from '../abi/component.ts';
+import { worldExports } from '../abi/embedded-type.ts';
 import { name as encodeName } from '../abi/wasm-encoder.ts';
 import { explainImport, foreignImports, isPreview1, tellingImport } from './imports.ts';
 
@@ -9,8 +10,8 @@ export const BUILD_ADVICE =
   "wit-bindgen's bindings (backtab cc -mexec-model=reactor, or Rust's target wasm32-wasip2); " +
   'for a command, build it with a main function (backtab cc without that option, or a binary for wasm32-wasip2)';
 
-/** What precedes the name of an import or an export in a component's type. */
-const declaration = { import: [0x03, 0x00], export: [0x04, 0x00] } as const;
+/** What precedes the name of an import in a component's type. */
+const IMPORT = [0x03, 0x00];
 
 /**
  * Explains why a core module cannot run, if that is because of its world, or of imports that no version
@@ -30,11 +31,12 @@ export function explainModule(
   const types = Array.from(componentSections(binary)).flatMap(({ id, contents }) =>
     id === 0 && contents.name().startsWith('component-type') ? [contents.rest()] : [],
   );
+  const declared = isCommand ? [] : types.flatMap(worldExports);
   // A world declares the interface of `[async-lift]a:b/c#f`, and no built-in such as `[task-return]f`.
   const isWorldExport = (name: string): boolean =>
-    declares(types, 'export', name.replace(/^\[async-lift[^\]]*\]|#.*/g, ''));
+    declared.includes(name.replace(/^\[async-lift[^\]]*\]|#.*/g, ''));
   const isWorldImport = ({ module, name }: CoreImport): boolean =>
-    name.startsWith('[') || declares(types, 'import', module === '$root' ? name : module);
+    name.startsWith('[') || declaresImport(types, module === '$root' ? name : module);
   const hasWorld = types.length > 0 && (isCommand || exports.some(isWorldExport));
   const unknown = hasWorld ? foreign.find((each) => !isWorldImport(each)) : foreign[0];
   if (unknown !== undefined) {
@@ -49,8 +51,8 @@ export function explainModule(
   return `the program is a core module with a WIT world; make a component of it with "jco new${option} MODULE -o COMPONENT"`;
 }
 
-function declares(types: Uint8Array[], kind: 'import' | 'export', name: string): boolean {
-  const wanted = [...declaration[kind], ...encodeName(name)];
+function declaresImport(types: Uint8Array[], name: string): boolean {
+  const wanted = [...IMPORT, ...encodeName(name)];
   return types.some((type) =>
     type.some((_, at) => wanted.every((byte, i) => type[at + i] === byte)),
   );

@@ -81,6 +81,12 @@ test("the types of WASI are no world for a program's own imports and exports", a
   const exporting = '__attribute__((export_name("a:b/c#f"))) void F(void) {}';
   assert.match(await adviceAfter(exporting, '-mexec-model=reactor'), BOTH_WAYS);
 
+  // WASI's interfaces have functions of these names.
+  for (const name of ['now', 'poll']) {
+    const plain = exporting.replace('a:b/c#f', name);
+    assert.match(await adviceAfter(plain, '-mexec-model=reactor'), BOTH_WAYS);
+  }
+
   const world = (item: string): Promise<string> => {
     const interfaces = 'interface c { f: func(); } interface host { log: func(); }';
     return worldObject(
@@ -112,4 +118,16 @@ test('a core module with a world is told the command that makes it a component',
   const withLog = witSource.replace('export', 'import log: func(); export');
   const module = write('typed.wasm', await componentEmbed({ witSource: withLog, binary }));
   assert.equal(await add(t, await follow(await adviceFor(t, module), module), { log() {} }), 42);
+});
+
+test('component-type.mjs embeds the named one of several worlds', async (t) => {
+  const wit = write('several.wit', `${witSource} world other { export other: func(); }`);
+  const source = write(
+    'several.c',
+    '__attribute__((export_name("add"))) int Add(int a, int b) { return a + b; }',
+  );
+  const [world, program] = [await worldObject('several', wit, 'sums'), `${source}.wasm`];
+  await runOk(drivers.cc, ['-mexec-model=reactor', world, source, '-o', program]);
+  assert.equal(await add(t, program), 42);
+  await assert.rejects(worldObject('missing', write('one.wit', witSource), 'missing'), /missing/);
 });
