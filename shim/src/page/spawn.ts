@@ -529,7 +529,9 @@ class PageNode implements Node {
 /** What a program is called by default. */
 function programName(program: SpawnOptions['program']): string {
   if (typeof program !== 'string' && !(program instanceof URL)) return 'program';
-  return /[^/]+$/.exec(launcher.resolveUrl(program).pathname)?.[0] ?? 'program';
+  const { pathname } = launcher.resolveUrl(program);
+  // A regular expression would take quadratic time on a long data: URL, and Firefox gives up on that.
+  return pathname.slice(pathname.lastIndexOf('/') + 1) || 'program';
 }
 
 /** Where the worker gets its program from. */

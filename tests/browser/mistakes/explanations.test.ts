@@ -26,6 +26,14 @@ test('under Trusted Types, the advice works', async (t) => {
   assert.equal(await page.evaluate(withRuntime(run)), 0);
 });
 
+test('Firefox explains a long data: URL that is no program', async (t) => {
+  const pages = await Pages.start('firefox');
+  t.after(() => pages.stop());
+  const program = `'data:application/wasm;base64,' + 'A'.repeat(200_000) + '/AAA'`;
+  const run = withRuntime(`(await spawn({ program: ${program} }).exited).message`);
+  assert.match(String(await (await pages.open()).evaluate(run)), /not a WebAssembly binary/);
+});
+
 test('a scope without Worker is told where to start nodes', async (t) => {
   const page = await open(t);
   const source = `delete self.Worker; import(location.origin + '/shim/dist/index.js').then(({ spawn }) => spawn({ ${options} })).catch((error) => postMessage(error.message))`;
