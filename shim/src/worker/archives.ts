@@ -34,9 +34,18 @@ export async function keepArchive(host: Host, url: string): Promise<void> {
   const [response] = await Promise.all([fetchUrl(url), loadLayer(host, 'archive')]);
   const { ok, headers, body } = response;
   const isWanted = ok && !/html/.test(headers.get('content-type') ?? '');
-  if (isWanted && Number(headers.get('content-length')) <= LARGEST_KEPT)
-    kept.set(url, await response.blob());
-  else await body?.cancel();
+  if (!isWanted || Number(headers.get('content-length')) > LARGEST_KEPT)
+    return await body?.cancel();
+  // The header may be missing, or give the length after compression.
+  const reader = body?.getReader();
+  const chunks: Uint8Array<ArrayBuffer>[] = [];
+  for (let size = 0; size <= LARGEST_KEPT;) {
+    const chunk = (await reader?.read())?.value;
+    if (chunk === undefined) return void kept.set(url, new Blob(chunks));
+    chunks.push(chunk);
+    size += chunk.length;
+  }
+  await reader?.cancel();
 }
 
 /** Mounts the image or tar archive at an absolute URL. */
