@@ -13,7 +13,7 @@ import {
   type Storage,
 } from 'backtab/server';
 import { assets } from '../shared/assets.ts';
-import { warnOfDockerVariables, type DockerVariables } from '../shared/warnings.ts';
+import { warn, warnOfDockerVariables, type DockerVariables } from '../shared/warnings.ts';
 import { argumentsOf, valueOf, withIncluded, type Directive } from './directives.ts';
 import { encodeCommand } from './resp.ts';
 import type { RedisOptions, RedisValue } from './server.ts';
@@ -52,7 +52,7 @@ async function recipeOf(
     storage,
   );
   const config = {
-    ...(await persistenceOf(storage, directives)),
+    ...(await persistenceOf(title, storage, directives)),
     ...chosen,
     port,
   };
@@ -188,6 +188,7 @@ function directivesOf(config: RedisOptions['config'] = {}): Directive[] {
 
 /** Prepares the data directory, and returns the default directives for it, given the user's. */
 async function persistenceOf(
+  title: string,
   storage: Storage,
   directives: readonly Directive[],
 ): Promise<Record<string, RedisValue>> {
@@ -213,10 +214,14 @@ async function persistenceOf(
     const snapshot =
       storage.given(`${chosen ?? ''}/${dump}`) ?? (await storage.read(`${dir}/${dump}`));
     if (snapshot !== undefined) {
+      const bytes = new Uint8Array(bytesOf(snapshot));
+      // Under its new name, any other file counts as a list of commands, which may be empty.
+      if (!/^(REDIS|VALKEY)/.test(String.fromCharCode(...bytes.subarray(0, 6)))) {
+        const remedy = 'replace it with a file that SAVE has written, and start with a new disk';
+        warn(storage, `${dump} is not an RDB file, so ${title} may lack its data; ${remedy}`);
+      }
       await storage.lock(dir);
-      await storage.onDisk(log, (disk, path) =>
-        disk.write(path, new Uint8Array(bytesOf(snapshot))),
-      );
+      await storage.onDisk(log, (disk, path) => disk.write(path, bytes));
     }
   }
   return { ...defaults, save: '', appendonly: true };

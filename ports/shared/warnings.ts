@@ -3,6 +3,12 @@ import { checks, type ServerOptions, type Storage } from 'backtab/server';
 
 export const { warnOnce } = checks;
 
+/** Warns on the console and in the server's output. */
+export function warn(storage: Storage, message: string): void {
+  storage.warn(message);
+  warnOnce(message);
+}
+
 /** A dump can cause a warning for each of its objects. */
 const MAX_ALIKE = 5;
 
@@ -43,7 +49,6 @@ export function warnOfDockerVariables(
       variables.find(([names]) => names.test(name.replace(/_FILE$/, ''))) ?? [];
     if (option === undefined || !value || value === String(inEffect)) continue;
     const message = `${title} ignores ${name} in env, which only Docker images read; use the option ${option}`;
-    storage.warn(message);
-    warnOnce(message);
+    warn(storage, message);
   }
 }

@@ -120,6 +120,19 @@ suite('@backtab/redis', async () => {
     assert.equal(cli(reading, 'GET', 'count'), '1');
   });
 
+  test('an empty dump.rdb gets a warning with a named disk, and a real one none', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => undefined);
+    await using empty = await start({ disk: 'empty-dump', files: { '/dump.rdb': '' } });
+    cli(empty, 'SAVE');
+    await empty.stop();
+    const files = { '/dump.rdb': await openDisk('empty-dump').read('/dump.rdb') };
+    await using real = await start({ disk: 'real-dump', files });
+    assert.doesNotMatch(real.logs(), /^backtab: /m);
+    const warnings = warn.mock.calls.map((call) => String(call.arguments));
+    assert.match(warnings.join(), /^backtab: dump.rdb is not an RDB file, so Redis .* new disk$/);
+    assert.deepEqual(empty.logs().match(/^backtab: .*/gm), warnings);
+  });
+
   test('a mount for another purpose gets no data', async () => {
     const mounts = { '/logs': { disk: 'logs' } };
     await (await start({ mounts, config: { logfile: '/logs/log' } })).stop();
