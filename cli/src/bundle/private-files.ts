@@ -46,12 +46,13 @@ export class PublishedFiles {
       if (path !== this.#cluster) this.#files.add(path);
       return machineSource.read(path);
     },
-    list: async (directory, isExcluded) => {
+    list: async (directory, isExcluded, warn) => {
       if (this.#isSite(directory))
         throw new Error('the site would contain itself; write it to another directory');
       const listing = await machineSource.list(
         directory,
         (path) => isExcluded(path) || this.#isSite(path),
+        warn,
       );
       this.#directories.set(directory, isExcluded);
       for (const path of listing.values()) this.#listed.add(path);

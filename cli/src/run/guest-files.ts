@@ -5,6 +5,7 @@ import type { NodeDescription } from '../../../shim/src/nodejs/description.ts';
 import { fileError, fileProblem, ToolError } from '../../../builder/errors.ts';
 import { namesIn } from '../common/files/host-names.ts';
 import { HostTree } from '../common/files/host-tree.ts';
+import { leavesOut } from '../common/files/special-files.ts';
 import type { PathPair } from '../common/flags/options.ts';
 import { thisPlatform, type Platform } from '../../../builder/platform.ts';
 import type { RuntimeOptions } from '../browser/runtime.ts';
@@ -33,8 +34,9 @@ export function readGuestFiles(
         guest: guest === '/' ? `/${name}` : `${guest}/${name}`,
         host: join(host, name),
       };
-      if (statSync(below.host).isDirectory()) readTree(below.guest, below.host);
-      else contents.set(below.guest, readFileSync(below.host));
+      const stats = statSync(below.host);
+      if (stats.isDirectory()) readTree(below.guest, below.host);
+      else if (!leavesOut(below.host, stats)) contents.set(below.guest, readFileSync(below.host));
     }
   };
   for (const pair of directories) {

@@ -30,9 +30,9 @@ function watchedSource(inputs: Watcher): Source {
       if (!listed.has(path)) inputs.add(path);
       return machineSource.read(path);
     },
-    async list(directory, isExcluded) {
+    async list(directory, isExcluded, warn) {
       inputs.add(directory, { filter: (path) => orNothing(() => isExcluded(path)) !== true });
-      const listing = await machineSource.list(directory, isExcluded);
+      const listing = await machineSource.list(directory, isExcluded, warn);
       for (const path of listing.values()) listed.add(path);
       return listing;
     },

@@ -286,6 +286,7 @@ class Loader {
     const listing = await this.#options.source.list(
       directory,
       (path) => isExcluded?.(path) === true || isIgnored(path),
+      (message) => this.warnings.add(message),
     );
     if (git?.hasRules(directory) === false) {
       const problem = `${directory} is in no git repository and has no .gitignore; add one, or name its private files in "exclude"`;

@@ -4,6 +4,7 @@ import { fetchFile } from '../hosting.ts';
 import { nameOfUrl, pageUrl, parseUrl } from '../urls.ts';
 import { codeOf, messageOf } from '../thrown.ts';
 import { HeldFiles, readKeepingLocks } from '../common/held-files.ts';
+import { leavesOut } from '../common/special-files.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 
@@ -21,8 +22,13 @@ export interface Source {
    * directories end in a slash.
    *
    * @param isExcluded - Gets the location of each file and directory before that is looked at.
+   * @param warn - Gets a message for each special file, which is left out.
    */
-  list(directory: string, isExcluded: (location: string) => boolean): Promise<Map<string, string>>;
+  list(
+    directory: string,
+    isExcluded: (location: string) => boolean,
+    warn: (message: string) => void,
+  ): Promise<Map<string, string>>;
 }
 
 /** Whether this is Node.js, or a runtime like it. */
@@ -75,7 +81,8 @@ export const machineSource: Source = {
       const isWhole = bytes.length === bytes.buffer.byteLength;
       return isWhole ? new Uint8Array(bytes.buffer) : new Uint8Array(bytes);
     }),
-  list: (directory, isExcluded) => onMachine(() => new Map(treeOf(directory, '', isExcluded))),
+  list: (directory, isExcluded, warn) =>
+    onMachine(() => new Map(treeOf(directory, '', isExcluded, warn))),
 };
 
 /** @param above - The real paths of the directories that lead here. */
@@ -83,6 +90,7 @@ function* treeOf(
   directory: string,
   prefix: string,
   isExcluded: (path: string) => boolean,
+  warn: (message: string) => void,
   above: readonly string[] = [],
 ): Generator<[string, string]> {
   const fs = builtin('node:fs');
@@ -99,9 +107,10 @@ function* treeOf(
       const why = name.includes('\ufffd') ? 'has a name that is not UTF-8' : 'is a broken link';
       throw new Error(`${prefix}${name} ${why}`);
     }
+    if (leavesOut(path, status, warn)) continue;
     yield [prefix + name + (status.isDirectory() ? '/' : ''), path];
     if (status.isDirectory())
-      yield* treeOf(path, `${prefix}${name}/`, isExcluded, [...above, real]);
+      yield* treeOf(path, `${prefix}${name}/`, isExcluded, warn, [...above, real]);
   }
 }
 
@@ -156,7 +165,7 @@ export function withFiles(
       const other = locate(replacement);
       return await other.source.read(other.location, signal);
     },
-    async list(directory, isExcluded) {
+    async list(directory, isExcluded, warn) {
       const prefix = source.urlOf(directory).replace(/\/?$/, '/');
       const added = [...given.keys()].sort().flatMap((location) => {
         const url = source.urlOf(location);
@@ -164,7 +173,9 @@ export function withFiles(
         return [[decodeURIComponent(url.slice(prefix.length)), location] as const];
       });
       const listed =
-        source === webSource && added.length > 0 ? [] : await source.list(directory, isExcluded);
+        source === webSource && added.length > 0
+          ? []
+          : await source.list(directory, isExcluded, warn);
       return new Map([...listed, ...added]);
     },
   };
