@@ -1,3 +1,4 @@
+import { sleep } from 'backtab/server';
 import type { Endpoint } from './endpoint.ts';
 import { coded, codeOf } from './errors.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -61,7 +62,7 @@ export class Connector {
         )
           error.message += ", and the server's disk has no space left";
         if (!(isLost || isRefused) || attempt === MAX_ATTEMPTS) throw error;
-        await new Promise((resolve) => setTimeout(resolve, Math.min(5 * attempt, 150)));
+        await sleep(Math.min(5 * attempt, 150));
       }
     }
   }
