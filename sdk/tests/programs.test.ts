@@ -383,5 +383,5 @@ test('a thread that uses up its stack ends the program with a message', async (t
 
 test('creating threads fails at the limit, and ended threads leave nothing behind', async (t) => {
   const { stdout } = await runProgram(await build(t, 'thread_limits.c'));
-  assert.equal(stdout, 'EPERM: 1\n5000 detached\n8192 at once, EAGAIN: 1\n');
+  assert.equal(stdout, '20000 with EPERM\n5000 detached\n8192 at once, EAGAIN: 1\n');
 });

@@ -31,6 +31,9 @@ enum { kReserve = 16 << 10 };
 
 _Thread_local jmp_buf *__thread_start;
 
+// Why a thread jumps to its start.
+enum { kExited = 1, kRefused };
+
 static void *MapStack(size_t size);
 static void UnmapStack(void *stack, size_t size);
 static int StartThread(int (*function)(void *), void *stack, int flags, void *argument, int *id,
@@ -44,11 +47,13 @@ static void Release(void *result);
 #define __pthread_exit Release
 #define __pthread_tsd_run_dtors() (DestroyThreadLocals(), __pthread_tsd_run_dtors())
 #define _Noreturn
-// musl makes this call in an endless loop.
+// musl makes this call in an endless loop. A thread whose scheduling attributes were refused makes
+// it too, and has never been in the list of threads.
 #undef SYS_exit
 #define SYS_exit                                                              \
   ({                                                                          \
     if (__thread_start && __pthread_self()->detach_state == DT_EXITED) break; \
+    if (!__pthread_self()->next) longjmp(*__thread_start, kRefused);          \
     __NR_exit;                                                                \
   })
 #include <src/thread/pthread_create.c>  // NOLINT(bugprone-suspicious-include)
@@ -107,12 +112,18 @@ static void RunThread(void *entry) {
   backtab_guard_stack(((const struct Entry *)entry)->stack_low);
   jmp_buf start;
   __thread_start = &start;
-  if (setjmp(start) != 0) {
-    Release(__pthread_self()->result);
-  } else if (backtab_run_terminating) {
-    backtab_run_terminating(CallEntry, entry);
-  } else {
-    CallEntry(entry);
+  switch (setjmp(start)) {
+    case kExited:
+      Release(__pthread_self()->result);
+      break;
+    case kRefused:
+      break;
+    default:
+      if (backtab_run_terminating) {
+        backtab_run_terminating(CallEntry, entry);
+      } else {
+        CallEntry(entry);
+      }
   }
   __thread_start = NULL;
   // musl does not expect __unmapself to return, and has gone on to invite a join.
@@ -171,7 +182,7 @@ _Noreturn void __pthread_exit(void *result) {
     }
     self->result = result;
     ((struct Jump *)*__thread_start)->runs_cleanups = true;
-    longjmp(*__thread_start, 1);
+    longjmp(*__thread_start, kExited);
   }
   Release(result);
   __builtin_trap();

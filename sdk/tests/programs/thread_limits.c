@@ -25,12 +25,15 @@ int main(void) {
   pthread_attr_setinheritsched(&attributes, PTHREAD_EXPLICIT_SCHED);
   pthread_attr_setschedpolicy(&attributes, SCHED_FIFO);
   pthread_attr_setschedparam(&attributes, &(struct sched_param){.sched_priority = 1});
-  printf("EPERM: %d\n", pthread_create(threads, &attributes, Post, NULL) == EPERM);
+  // That is more than the host has room for at once.
+  int count = 0;
+  while (count < 20000 && pthread_create(threads, &attributes, Post, NULL) == EPERM) ++count;
+  printf("%d with EPERM\n", count);
 
   // Their stacks together are larger than the memory.
   pthread_attr_init(&attributes);
   pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-  int count = 0;
+  count = 0;
   while (count < 5000 && pthread_create(threads, &attributes, Post, NULL) == 0) {
     sem_wait(&semaphore);
     ++count;
