@@ -118,7 +118,7 @@ export function testFaults(name: BrowserName): void {
             for (let sent = 0; sent < count; sent++) await writer.write({ data });
           };
           const answered = Promise.withResolvers<undefined>();
-          const write = ({ data }: { data: BufferSource }): void => {
+          const write = ({ data }: backtab.UDPMessage): void => {
             const phase = new TextDecoder().decode(data).split(' ')[1];
             if (phase === 'cut' || phase === 'renewed') crossed[phase]++;
             answered.resolve(undefined);
