@@ -63,26 +63,10 @@ const wasiForJco = {
   },
 };
 
-/**
- * The tool never has puppeteer download a browser. The agent for the proxies of such downloads comes with a
- * JavaScript engine, and would be a tenth of the package.
- *
- * @type {import('esbuild').Plugin}
- */
-const withoutProxyAgent = {
-  name: 'without-proxy-agent',
-  setup({ onLoad }) {
-    onLoad({ filter: /node_modules[\\/]proxy-agent[\\/]/ }, () => ({
-      contents:
-        "export class ProxyAgent { constructor() { throw new Error('backtab downloads no browser'); } }",
-    }));
-  },
-};
-
 /** @type {import('esbuild').BuildOptions} */
 const toolModule = {
   ...forTool,
-  plugins: [lazyModules, wasiForJco, withoutProxyAgent],
+  plugins: [lazyModules, wasiForJco],
   // Its CommonJS form, which Node takes, loads its parts in a way that bundlers do not see.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   outdir: output,

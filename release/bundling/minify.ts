@@ -32,7 +32,7 @@ export function withShortFields(bundle: string): string {
 }
 
 /** Rewrites an ES module that esbuild has printed without minifying, and its source map. */
-export function minifyKeepingNames(path: string): void {
+export async function minifyKeepingNames(path: string): Promise<void> {
   const file = basename(path);
   const keepNames = { function: true, class: true };
   const { code, map, errors } = minifySync(file, withShortFields(readFileSync(path, 'utf8')), {
@@ -43,24 +43,29 @@ export function minifyKeepingNames(path: string): void {
   });
   if (errors[0]) throw new Error(`${path} cannot be minified: ${errors[0].message}`);
   writeFileSync(path, `${code}\n//# sourceMappingURL=${file}.map\n`);
-  writeFileSync(`${path}.map`, compose(JSON.stringify(map), readFileSync(`${path}.map`, 'utf8')));
+  const composed = await compose(JSON.stringify(map), readFileSync(`${path}.map`, 'utf8'));
+  writeFileSync(`${path}.map`, composed);
 }
 
 /** The source map of two steps, from the JSON of theirs. */
-function compose(second: string, first: string): string {
+async function compose(second: string, first: string): Promise<string> {
   // cast: a source map.
   const parse = (json: string) => JSON.parse(json) as RawSourceMap;
   const ofBundle = parse(first);
-  const originals = new SourceMapConsumer(ofBundle);
+  const originals = await new SourceMapConsumer(ofBundle);
+  const minified = await new SourceMapConsumer(parse(second));
   const composed = new SourceMapGenerator();
-  new SourceMapConsumer(parse(second)).eachMapping((each) => {
+  minified.eachMapping((each) => {
     const place = { line: each.originalLine, column: each.originalColumn };
     const { source, line, column } = originals.originalPositionFor(place);
     // esbuild's own helpers have none.
-    if (!source) return;
+    if (!source || line === null || column === null) return;
     const generated = { line: each.generatedLine, column: each.generatedColumn };
     composed.addMapping({ generated, source, original: { line, column }, name: each.name });
   });
+  // They hold memory of WebAssembly.
+  originals.destroy();
+  minified.destroy();
   for (const [index, source] of ofBundle.sources.entries())
     composed.setSourceContent(source, ofBundle.sourcesContent?.[index] ?? '');
   return composed.toString();

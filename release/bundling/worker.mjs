@@ -96,7 +96,7 @@ export async function buildWorker(
   );
   if (isCompact) {
     for (const name of ['worker', ...[...layers.keys()].map((layer) => `wasi-${layer}`)])
-      minifyKeepingNames(resolve(root, directory, `${name}.js`));
+      await minifyKeepingNames(resolve(root, directory, `${name}.js`));
   }
   if (forNode) {
     results.push(

@@ -143,12 +143,10 @@ export async function phpResources(start: Start): Promise<Resources> {
 /** They come from the options of `configure` in its recipe, so that the plain package can be built alone. */
 function extensionsOfFull(): string[] {
   const build = recipeOf('php-8.4-full')?.functions.get('build') ?? '';
-  return (
-    Array.from(build.matchAll(/--(?:enable|with)-\{?([^\s}]+)/g), ([, names = '']) => names)
-      .flatMap((names) => names.split(',').map((name) => `ext-${name.replace(/\W.*/, '')}`))
-      // These are formats of gd.
-      .filter((name) => !/^ext-(avif|freetype|jpeg|webp)$/.test(name))
-  );
+  return Array.from(build.matchAll(/--(?:enable|with)-\{?([^\s}]+)/g), ([, names = '']) => names)
+    .flatMap((names) => names.split(',').map((name) => `ext-${name.replace(/\W.*/, '')}`))
+    // These are formats of gd.
+    .filter((name) => !/^ext-(avif|freetype|jpeg|webp)$/.test(name));
 }
 
 /** A release may lack a full package, and then nothing must recommend it. */

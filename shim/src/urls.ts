@@ -3,15 +3,13 @@ import { readRelayed, RELAY_PROTOCOL } from './relay.ts';
 
 /** Replaces the credentials and the query of every URL in a text with `***`. */
 export function hideCredentials(text: string | URL): string {
-  return (
-    String(text)
-      // A password may contain spaces and quotes, so only a line end or another URL ends it.
-      .replaceAll(/\b((?:wss?|nats|tls):\/\/)(?:(?!:\/\/).)*@/gi, '$1***@')
-      // Other URLs often have an `@` in their paths. A colon that starts no port starts a password.
-      .replaceAll(/:\/\/[^\s/:[]*:(?!\s|\/\/|\d+(?:[\s/?#:;,'")]|$))(?:(?!:\/\/).)*@/g, '://***@')
-      .replaceAll(/:\/\/[^\s/]*@/g, '://***@')
-      .replaceAll(/(:\/\/(?:(?!:\/\/)[^\s?])*\?)(?:(?![:;,'"]*(?:\s|$)|,[a-z]+:\/\/).)+/g, '$1***')
-  );
+  return String(text)
+    // A password may contain spaces and quotes, so only a line end or another URL ends it.
+    .replaceAll(/\b((?:wss?|nats|tls):\/\/)(?:(?!:\/\/).)*@/gi, '$1***@')
+    // Other URLs often have an `@` in their paths. A colon that starts no port starts a password.
+    .replaceAll(/:\/\/[^\s/:[]*:(?!\s|\/\/|\d+(?:[\s/?#:;,'")]|$))(?:(?!:\/\/).)*@/g, '://***@')
+    .replaceAll(/:\/\/[^\s/]*@/g, '://***@')
+    .replaceAll(/(:\/\/(?:(?!:\/\/)[^\s?])*\?)(?:(?![:;,'"]*(?:\s|$)|,[a-z]+:\/\/).)+/g, '$1***');
 }
 
 /** An absolute URL as messages name it. */

@@ -18,14 +18,12 @@ const forOldStandards = /^\/\/ REQUIRES: c\+\+11 \|\| c\+\+14$/m;
 
 /** Names of tests: their paths below `std/thread`, without the suffix. */
 export function findTests(): string[] {
-  return (
-    globSync('**/*.pass.cpp', { cwd: join(source, 'std/thread') })
-      // Those that are only compiled show nothing of threads.
-      .filter((path) => !path.endsWith('.compile.pass.cpp'))
-      .map((path) => path.replace(/\.pass\.cpp$/, ''))
-      .filter((test) => !forOldStandards.test(textOf(test)))
-      .sort()
-  );
+  return globSync('**/*.pass.cpp', { cwd: join(source, 'std/thread') })
+    // Those that are only compiled show nothing of threads.
+    .filter((path) => !path.endsWith('.compile.pass.cpp'))
+    .map((path) => path.replace(/\.pass\.cpp$/, ''))
+    .filter((test) => !forOldStandards.test(textOf(test)))
+    .sort();
 }
 
 function pathOf(test: string): string {

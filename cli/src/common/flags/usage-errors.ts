@@ -8,16 +8,14 @@ function helpFor(command: Command): string {
 
 /** Turns commander's message into one line. */
 function oneLine(text: string): string {
-  return (
-    text
-      .trimEnd()
-      .replace(/^error: /, '')
-      .replace(/\n\(Did you mean (.*)\)$/, '; did you mean $1')
-      // The value of a misspelled option may be a password.
-      .replace(/^(unknown option '(?:--[^=]*(?==)|-[^-])).*'/s, "$1'")
-      .replace(/^(too many arguments.*)\. E(.*)\.$/, '$1: e$2')
-      .replace(/^unknown command '(.*\.wasm)'$/, '$&; did you mean "backtab run $1"?')
-  );
+  return text
+    .trimEnd()
+    .replace(/^error: /, '')
+    .replace(/\n\(Did you mean (.*)\)$/, '; did you mean $1')
+    // The value of a misspelled option may be a password.
+    .replace(/^(unknown option '(?:--[^=]*(?==)|-[^-])).*'/s, "$1'")
+    .replace(/^(too many arguments.*)\. E(.*)\.$/, '$1: e$2')
+    .replace(/^unknown command '(.*\.wasm)'$/, '$&; did you mean "backtab run $1"?');
 }
 
 /** Makes a command and its subcommands throw usage errors, and report them like all other errors. */
