@@ -11,7 +11,7 @@ export const BUILD_ADVICE =
   'for a command, build it with a main function (backtab cc without that option, or a binary for wasm32-wasip2)';
 
 /** What precedes the name of an import in a component's type. */
-const IMPORT = [0x03, 0x00];
+const importPrefix = [0x03, 0x00];
 
 /**
  * Explains why a core module cannot run, if that is because of its world, or of imports that no version
@@ -52,7 +52,7 @@ export function explainModule(
 }
 
 function declaresImport(types: Uint8Array[], name: string): boolean {
-  const wanted = [...IMPORT, ...encodeName(name)];
+  const wanted = [...importPrefix, ...encodeName(name)];
   return types.some((type) =>
     type.some((_, at) => wanted.every((byte, i) => type[at + i] === byte)),
   );

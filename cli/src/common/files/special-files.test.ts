@@ -46,7 +46,11 @@ test('run --dir names them, follows links to them, and reads /dev/null as an emp
   symlinkSync(join(tree, 'sub/pipe'), join(links, 'pipe'));
   const copied = ['--dir', `/in=${tree}`, '--dir', `/in=${links}`, '--out', `/in=${copy}`];
   await assertNames(['run', ...inNode, ...copied, wasm('ends')], `"${links}/pipe" is a FIFO`);
-  assert.deepEqual(readdirSync(copy, { recursive: true }).sort(), ['empty', 'sub', 'sub/file']);
+  assert.deepEqual(readdirSync(copy, { recursive: true, encoding: 'utf8' }).sort(), [
+    'empty',
+    'sub',
+    'sub/file',
+  ]);
 });
 
 const cluster = join(scratch, 'cluster.json');
