@@ -1,13 +1,17 @@
 # All C++ of the project. Configured twice: natively (unit tests, the native forms of the examples)
 # and with sdk/cmake/backtab.cmake (the same programs as WASI 0.2 components).
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(backtab CXX)
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "backtab needs GCC 16 or newer, and this is ${CMAKE_CXX_COMPILER_VERSION}; "
+    "as root run tools/native-tools.sh")
+endif()
 
 # Quiet when all is well.
 set_property(GLOBAL PROPERTY RULE_MESSAGES OFF)
 set_property(GLOBAL PROPERTY TARGET_MESSAGES OFF)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 add_compile_options(-Wall -Wextra -Werror)

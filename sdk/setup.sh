@@ -9,7 +9,7 @@
 #   browsers      Chromium and Firefox
 #
 # For working on backtab itself:
-#   cmake         CMake, which `toolchain` includes
+#   cmake         checks that there is CMake 4.4, which `toolchain` does, too
 #   tests         the Debian packages that the tests use: GoogleTest, redis-cli and so on
 #   build-systems  the newest CMake and Ninja, Conan and vcpkg from conda-forge, and clangd
 #   gallery       the tools that ports are built with: Meson, Autotools, pkg-config and so on
@@ -113,11 +113,11 @@ node=$root/node_modules/.bin/node
 if [ ! -x "$node" ]; then
   found=$(node --version 2>/dev/null) || true
   if ! [[ $found =~ ^v([0-9]+) ]] || ((BASH_REMATCH[1] < 20)) || ! command -v npm >/dev/null; then
-    say "Node.js 20 or newer with npm is missing${found:+ (node is $found)}; install it and try again"
+    say "Node.js 26 with npm is missing${found:+ (node is $found)}; install it and try again"
     exit 1
   fi
-  # What is found in PATH may only start the real one.
-  node=$(node -p 'process.features.typescript && WebAssembly.Suspending ? process.execPath : ""')
+  # What is found in PATH may only start the real one. An older one serves to download this version.
+  node=$(node -p 'parseInt(process.versions.node) >= 26 && process.features.typescript ? process.execPath : ""')
 fi
 if [ -z "$node" ]; then
   node=$toolchain/node/bin/node

@@ -2,7 +2,7 @@
 # newcomer.sh [RELEASE]
 #
 # Does what somebody does who has just heard of backtab: installs Debian (bookworm, trixie or another
-# RELEASE) with git, make and Node.js in a directory, clones the last commit there and runs the demo
+# RELEASE) with what the README asks for in a directory, clones the last commit there and runs the demo
 # without a display. Takes root, 6 GB of disk and a quarter of an hour, and leaves nothing behind.
 # With TEST=1 it runs the tests there, too.
 #
@@ -24,6 +24,7 @@ fail() {
 
 if [ -z "${BACKTAB_NEWCOMER-}" ]; then
   [ "$(id -u)" = 0 ] || fail "only root can install a system in a directory; run it as root"
+  command -v micromamba >/dev/null || fail "micromamba is missing; install it and try again"
   [ -d "${STORE:-/}" ] || fail "STORE is $STORE, which is not a directory"
   "$root/sdk/setup.sh" newcomer ${WORKFLOW:+npm}
   directory=$(mktemp -d /var/tmp/backtab-newcomer.XXXXXX)
@@ -59,6 +60,7 @@ enter=(
   "NODE_EXTRA_CA_CERTS=$authorities" "npm_config_registry=$(npm config get registry)"
 )
 as_newcomer() { "${enter[@]}" env "--chdir=$checkout" LANG=C.UTF-8 BACKTAB_DEBIAN_SNAPSHOT=no "$@"; }
+cp "$(command -v micromamba)" "$directory/usr/local/bin/"
 TIMEFORMAT='newcomer: that took %R s and %U + %S s of processor time'
 
 if [ -n "${WORKFLOW-}" ]; then
@@ -70,7 +72,6 @@ if [ -n "${WORKFLOW-}" ]; then
     "$node" npm@11.6.2 >"$directory/install.log" 2>&1 ||
     fail "npm could not install Node.js: $(tail -n 1 "$directory/install.log")"
   [ -z "${STORE-}" ] || mount --bind --mkdir "$STORE" "$directory$home/.cache/backtab/store"
-  ! micromamba=$(command -v micromamba) || cp "$micromamba" "$directory/usr/local/bin/"
   # The workspace has the same path inside and outside. As in the container, it is a mount of its own.
   work=$directory/work
   mkdir "$work"
@@ -80,21 +81,14 @@ if [ -n "${WORKFLOW-}" ]; then
   exit
 fi
 
-# The oldest Node.js that the project supports, or else Debian's, which is too old in Debian 12.
-if command -v micromamba >/dev/null; then
-  echo "newcomer: installing Node.js 20"
-  micromamba create --yes --quiet --prefix "$directory/opt/node" --override-channels \
-    --channel conda-forge nodejs=20 >"$directory/install.log" 2>&1 ||
-    fail "micromamba could not install Node.js 20: $(tail -n 1 "$directory/install.log")"
-  ln -s ../../../opt/node/bin/{node,npm,npx} "$directory/usr/local/bin/"
-else
-  echo "newcomer: installing Debian's Node.js"
-  chroot "$directory" sh -c 'apt-get update && apt-get install -y --no-install-recommends nodejs npm' \
-    >"$directory/install.log" 2>&1 ||
-    fail "apt-get could not install Node.js: $(tail -n 1 "$directory/install.log")"
-fi
+echo "newcomer: installing Node.js 26"
+micromamba create --yes --quiet --prefix "$directory/opt/node" --override-channels \
+  --channel conda-forge nodejs=26 >"$directory/install.log" 2>&1 ||
+  fail "micromamba could not install Node.js 26: $(tail -n 1 "$directory/install.log")"
+ln -s ../../../opt/node/bin/{node,npm,npx} "$directory/usr/local/bin/"
 
 git clone --quiet "file://$root" "$directory$checkout"
+as_newcomer tools/native-tools.sh
 echo "newcomer: running make demo at $(git -C "$root" log -1 --format=%h)"
 time as_newcomer make demo HEADLESS=1
 echo "newcomer: building the programs of the demo's other pages"

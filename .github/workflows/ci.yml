@@ -44,6 +44,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - run: tools/native-tools.sh
       # The tests need few of these files, and take Debian's current version of one that is missing.
       - uses: ./.github/actions/downloads
         continue-on-error: true

@@ -86,6 +86,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - run: tools/native-tools.sh
       # No builds are restored, so each part shows that it works on a new machine.
       - uses: ./.github/actions/downloads
         with:

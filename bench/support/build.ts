@@ -37,7 +37,7 @@ export function compile(
 ): string {
   const program = join(output, result);
   mkdirSync(dirname(program), { recursive: true });
-  const args = ['-std=c++20', '-O2', '-Wall', '-Wextra', '-Werror', ...flags];
+  const args = ['-std=c++23', '-O2', '-Wall', '-Wextra', '-Werror', ...flags];
   args.push(join(root, 'bench', source), '-o', program);
   if (checkout === undefined) execFileSync('c++', args);
   else execFileSync(join(checkout, 'backtab'), ['c++', ...args]);

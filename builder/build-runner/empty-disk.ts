@@ -15,5 +15,5 @@ export function emptyDiskNote(version: string): string | undefined {
   if (BACKTAB_RUN_PROGRAMS === '0' && process.platform === 'linux')
     return note('BACKTAB_RUN_PROGRAMS is 0', 'unset it');
   if (runtimeProblem(version) === undefined) return undefined;
-  return note(`Node.js ${version} is too old`, 'use Node.js 24 or newer');
+  return note(`Node.js ${version} is too old`, 'use Node.js 26 or newer');
 }

@@ -26,7 +26,7 @@ async function compileSupport({ root, toolchain }: Compilers, directory: string)
   };
   await object('backtrace.o', 'backtrace/host.c');
   await object('language.o', 'language.c');
-  const psm = await object('psm.o', 'psm.cc', '-std=c++20');
+  const psm = await object('psm.o', 'psm.cc', '-std=c++23');
   await compile(binaryTool(toolchain, 'ar'), ['rcs', join(directory, 'libpsm_s.a'), psm]);
 }
 

@@ -127,6 +127,15 @@ async function fromConda(steps: Steps, part: string, packages: string): Promise<
   fs.writeFileSync(steps.path('stamps', part), '');
 }
 
+/** Debian 12 and 13 have an older one, so no package of theirs is asked for. */
+function requireCmake(): string[] {
+  const version = /\d+\.\d+/.exec(outputOf(['cmake', '--version']) ?? '')?.[0];
+  if (version !== undefined && version.localeCompare('4.4', 'en', { numeric: true }) >= 0)
+    return [];
+  const found = version === undefined ? '' : ` (cmake is ${version})`;
+  throw new ToolError(`CMake 4.4 or newer is missing${found}; as root run tools/native-tools.sh`);
+}
+
 const llhttpFiles = 'api.c http.c llhttp.c llhttp.h';
 
 /** Only sid has this version of its C sources. */
@@ -214,14 +223,14 @@ const goCode = '/usr/share/gocode/src/github.com';
 
 /** In the order of installation. */
 export const developmentComponents: Record<string, Component> = {
-  cmake: { needs: () => absent('cmake') },
+  cmake: { needs: requireCmake },
   gdb: { needs: () => absent('gdb') },
   strace: { needs: () => absent('strace') },
   'c-stores': { needs: () => absent('g++ libuv1-dev=/usr/include/uv.h redis-tools=redis-cli') },
   tests: {
     async needs(steps) {
       const llvm = await debianLlvm(steps);
-      return absent(`${buildTools} cmake make g++ curl shellcheck flake8 clang-format-19 clang-${llvm}
+      return absent(`${buildTools} make g++ curl shellcheck flake8 clang-format-19 clang-${llvm}
         clang-tidy-${llvm} lldb-${llvm} ccache busybox redis-tools=redis-cli tini xvfb=Xvfb iproute2=/usr/sbin/ip
         libgtest-dev=/usr/include/gtest/gtest.h tzdata=/usr/share/zoneinfo/Europe/Berlin
         autotools-dev=/usr/share/misc/config.sub liblmdb-dev=/usr/include/lmdb.h

@@ -122,7 +122,7 @@ export async function runKnownMiscompilations(root: string, compiler: Compiler):
     const obstacle = await run(join(scratch, 'empty.wasm'));
     if (obstacle !== undefined) {
       say(
-        `warning: ${title} is untested and may miscompile programs, but nothing here can run its check (${obstacle}); install Node.js 24 or newer and repeat this command, or ${remedy}`,
+        `warning: ${title} is untested and may miscompile programs, but nothing here can run its check (${obstacle}); install Node.js 26 or newer and repeat this command, or ${remedy}`,
       );
       return false;
     }

@@ -14,7 +14,7 @@ import { hasCommand } from './system-packages.ts';
 /** The compiler for this machine. */
 export const nativeCompiler = thisPlatform().variable('CXX_FOR_BUILD') ?? 'c++';
 
-const FLAGS = ['-std=c++20', '-O1', '-Wall', '-Wextra', '-fno-exceptions', '-fno-rtti', '-I.'];
+const FLAGS = ['-std=c++23', '-O1', '-Wall', '-Wextra', '-fno-exceptions', '-fno-rtti', '-I.'];
 
 /** The parts of the driver that act only on a whole program. */
 const LINKS_ONLY =

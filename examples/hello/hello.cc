@@ -1,6 +1,6 @@
 // Counts how often it was run on this disk. Build and run it, twice, with
 //
-//   ./backtab c++ -std=c++20 examples/hello/hello.cc -o build/hello.wasm
+//   ./backtab c++ -std=c++23 examples/hello/hello.cc -o build/hello.wasm
 //   ./backtab run --disk greetings build/hello.wasm
 #include <filesystem>
 #include <fstream>

@@ -4,13 +4,13 @@
 #   cmake -S examples/kv -B build/kv && cmake --build build/kv && ctest --test-dir build/kv
 #
 # and for the browser with -DCMAKE_TOOLCHAIN_FILE="$PWD/sdk/cmake/backtab.cmake" (without unit tests).
-cmake_minimum_required(VERSION 3.20)
+cmake_minimum_required(VERSION 4.4)
 project(kv CXX)
 
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release)
 endif()
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 

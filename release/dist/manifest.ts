@@ -20,8 +20,7 @@ export function versionFields(kind: 'tool' | 'sdk' | 'server'): {
     },
     sdk: { engines, peerDependencies: { backtab: version } },
     server: {
-      // The runtime for Node.js needs JSPI.
-      engines: { node: '>=24' },
+      engines,
       // Servers share a network only if they share one copy of the runtime. Later runtimes keep its
       // exports, and before 1.0.0 a caret would exclude the next release.
       peerDependencies: { backtab: `>=${version}` },

@@ -135,7 +135,7 @@ async function readmeOf(server: Recipe, upstreams: readonly Recipe[]): Promise<s
   const ours = patches.length === 0 ? 'none of ours' : `backtab's \`${patches.join('`, `')}\``;
   return `# @backtab/${name}
 
-${title}, compiled to WebAssembly with Debian's security patches and ${ours}. It runs in a web page, and in Node.js 24 or newer without Docker.
+${title}, compiled to WebAssembly with Debian's security patches and ${ours}. It runs in a web page, and in Node.js 26 or newer without Docker.
 
 \`\`\`js
 import { start } from '@backtab/${name}';

@@ -48,7 +48,7 @@ find_obstacle() {
   elif [ ! -e "$runner" ]; then
     echo 'the tool is not built yet, so run make in the checkout'
   elif ! node=$(newer_node); then
-    echo 'that needs Node.js 24 or newer'
+    echo 'that needs Node.js 26 or newer'
   elif ! build_native_parts; then
     echo 'that needs a C compiler for this machine, such as gcc'
   else

@@ -11,5 +11,5 @@ output=${1:?usage: build-wasm.sh OUTPUT}
 # A module's indices are read as 64-bit numbers, so each use of one would get a warning.
 for source in "$driver"/*.cc "$driver"/../rewrite/*.cc; do
   [[ $source == *_test.cc ]] || echo "#include \"${source#"$driver"/}\""
-done | "$driver/../../backtab" c++ -std=c++20 -Os -Wall -Wextra -Werror -fno-exceptions -fno-rtti \
+done | "$driver/../../backtab" c++ -std=c++23 -Os -Wall -Wextra -Werror -fno-exceptions -fno-rtti \
   -Wno-narrow-long -I"$driver" -x c++ - --no-component -nostartfiles -Wl,--no-entry -o "$output"

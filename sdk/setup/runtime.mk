@@ -21,11 +21,11 @@ includes := $(filter-out sdk/libc/arch/%,$(wildcard sdk/libc/*/include))
 
 target := $(shell grep -v '^\#' sdk/setup/target.flags) --sysroot=sysroot -ffile-compilation-dir=.
 warnings := -Wall -Wextra -Werror -Wno-unused-command-line-argument
-libc_flags := $(target) $(warnings) -std=gnu17 -O2 -ffreestanding -fno-strict-aliasing -nostdlibinc \
+libc_flags := $(target) $(warnings) -std=gnu23 -O2 -ffreestanding -fno-strict-aliasing -nostdlibinc \
   -D_XOPEN_SOURCE=700 -I. $(addprefix -isystem ,$(includes)) \
   $(addprefix -isystem ,sysroot/src/arch $(musl)/arch/generic $(musl)/src/include \
     $(musl)/src/internal $(musl) sysroot/include sysroot/src/dlmalloc)
-cpp_flags := $(target) $(warnings) -std=c++20 -stdlib++-isystem sysroot/include/c++/v1
+cpp_flags := $(target) $(warnings) -std=c++23 -stdlib++-isystem sysroot/include/c++/v1
 # Such code must need nothing of libc++.a.
 libc_cpp_flags := $(cpp_flags) -O2 -fno-exceptions '-D_LIBCPP_VERBOSE_ABORT(...)=__builtin_trap()'
 kernel_flags := $(cpp_flags) -Os -DNDEBUG -fno-exceptions -fno-rtti -fno-threadsafe-statics \

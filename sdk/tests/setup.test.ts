@@ -63,7 +63,7 @@ test('set-up runs in the Node.js of this machine, of conda-forge, or of npm', as
   const setUp = () => run(join(checkout, 'sdk/setup.sh'), [], { env });
 
   tool('node', 'echo v18.19.0');
-  assert.match((await setUp()).stderr, /Node\.js 20 or newer with npm is missing \(node is v18/);
+  assert.match((await setUp()).stderr, /Node\.js 26 with npm is missing \(node is v18/);
 
   tool('node', `exec '${process.execPath}' "$@"`);
   assert.equal((await setUp()).stdout, `${process.execPath}\n`);

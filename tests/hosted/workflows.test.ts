@@ -55,7 +55,7 @@ test('the tests get the whole history, and the base of each kind of change', asy
     'verified.json': '',
   });
   const more = {
-    skip: /apt-get|prepare-runner|download-locked|make dist/,
+    skip: /apt-get|native-tools|prepare-runner|download-locked|make dist/,
     matrix: { part: 'core' },
   };
   const expect = async (changed: string, event: Event) =>

@@ -39,7 +39,7 @@ function wasmFlags(file: string): string[] {
     return [
       ...target,
       '-xc++',
-      '-std=c++20',
+      '-std=c++23',
       '-Isdk/kernel',
       ...directories.map((path) => `-isystem${path}`),
     ];
@@ -59,7 +59,7 @@ function wasmFlags(file: string): string[] {
   return [
     ...target,
     '-xc',
-    '-std=gnu17',
+    '-std=gnu23',
     '-D_XOPEN_SOURCE=700',
     ...directories.map((path) => `-isystem${path}`),
     ...context.flatMap((header) => ['-include', header]),
@@ -75,7 +75,7 @@ function compilerFlags(file: string): string[] {
     return [
       ...targetFlags(),
       '-xc++',
-      '-std=c++20',
+      '-std=c++23',
       ...folders,
       '-include',
       `${dirname(file)}/port.h`,
@@ -89,7 +89,7 @@ function compilerFlags(file: string): string[] {
     // The additions are parts of libc++'s headers, and rely on what those include first.
     const library = ['-Isdk/libcxx/include', `-isystem${toolchain}/sysroot/include/c++/v1`];
     const context = file.includes('/__additions/') ? ['-include', 'bits/stdc++.h'] : [];
-    return [...targetFlags(), '-xc++', '-std=c++20', ...library, ...context];
+    return [...targetFlags(), '-xc++', '-std=c++23', ...library, ...context];
   }
   if (file.startsWith('sdk/libc/extras/include/bits/glibc/')) {
     // These continue musl's headers.
@@ -105,7 +105,7 @@ function compilerFlags(file: string): string[] {
   if (file.endsWith('/bits/syscall_overload.h'))
     return [...targetFlags(), '-xc++', '-D__IS_CLONE_SYSCALL=!'];
   if (file === 'sdk/tests/programs/openmp.cc')
-    return ['-std=c++20', '-fopenmp', '-isystemsdk/libc/openmp/include'];
+    return ['-std=c++23', '-fopenmp', '-isystemsdk/libc/openmp/include'];
   if (file.startsWith('sdk/tests/libc/')) return targetFlags();
   if (file === 'sdk/tests/programs/wasi_libc.c') {
     return [...targetFlags(), '-D_GNU_SOURCE', `-isystem${toolchain}/runtime/include`];
@@ -116,7 +116,7 @@ function compilerFlags(file: string): string[] {
   ) {
     return wasmFlags(file);
   }
-  const language = file.endsWith('.c') ? ['-D_GNU_SOURCE'] : ['-xc++', '-std=c++20'];
+  const language = file.endsWith('.c') ? ['-D_GNU_SOURCE'] : ['-xc++', '-std=c++23'];
   // sdk/cross/running.sh defines these paths.
   if (file.startsWith('sdk/cross/')) language.push('-DHOOK="h"', '-DCLIENT="c"', '-DRUNNER="r"');
   // The machine's ffi.h must find our target's header.

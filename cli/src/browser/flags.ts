@@ -28,7 +28,7 @@ export function addRuntimeOption(command: Command): void {
     .addOption(
       new Option(
         '--runtime <runtime>',
-        'browser (the default); node, which needs Node.js 24 and no browser, and has disks of its own; or auto, which is node where that works',
+        'browser (the default); node, which needs Node.js 26 and no browser, and has disks of its own; or auto, which is node where that works',
       ).choices(runtimeNames),
     )
     .hook('preAction', () => settleRuntime(command.opts()));

@@ -50,7 +50,7 @@ const remark = (isTested: boolean): string =>
 function checkNode(): string {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   if (major === 20 ? minor < 19 : major < 20) {
-    throw new ToolError(`${process.version} is too old; install Node.js 20.19 or newer`);
+    throw new ToolError(`${process.version} is too old; install Node.js 26`);
   }
   return `${process.version} (${process.execPath})`;
 }

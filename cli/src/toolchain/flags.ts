@@ -49,7 +49,7 @@ const prefixNote =
   "toolchain's directory, or BACKTAB_PREFIX. This machine's own headers and libraries are never used.";
 
 const runningNote =
-  'On Linux with Node.js 24 or newer, the build can run the programs that it links, with access to ' +
+  'On Linux with Node.js 26 or newer, the build can run the programs that it links, with access to ' +
   "this machine's files and commands. BACKTAB_RUN_PROGRAMS=0 makes it a cross build instead.";
 
 /** The help of each build wrapper, and the arguments that show the help of the tool itself. */

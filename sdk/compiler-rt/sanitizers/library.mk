@@ -4,7 +4,7 @@
 sanitizer: out/sanitizer/libasan.a out/sanitizer/libubsan.a
 
 sanitizers := sdk/compiler-rt/sanitizers
-sanitizer_flags := $(target) -Wno-unused-command-line-argument -std=c++20 -nostdinc++ -fno-builtin \
+sanitizer_flags := $(target) -Wno-unused-command-line-argument -std=c++23 -nostdinc++ -fno-builtin \
   -fno-exceptions -fno-rtti -fno-threadsafe-statics -isystem sanitizers/empty \
   -isystem compiler-rt/lib -include $(sanitizers)/port.h
 sanitizer_inputs := $(wildcard $(sanitizers)/*.h) $(sanitizers)/library.mk sanitizers/empty

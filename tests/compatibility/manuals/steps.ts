@@ -70,5 +70,7 @@ export const releasedSteps: Steps = {
   },
 };
 
+/** Today's steps are found by commands that name a newer standard. The block still runs as it was released. */
 export const releasedStepOf = (block: Block): Step | undefined =>
-  stepOf(block, releasedSteps) ?? stepOf(block);
+  stepOf(block, releasedSteps) ??
+  stepOf({ ...block, text: block.text.replace('-std=c++20', '-std=c++23') });

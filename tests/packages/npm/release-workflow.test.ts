@@ -19,7 +19,7 @@ test('actionlint accepts the workflows', async () => {
 const WRAPPERS = ['env', 'make', 'configure', 'cmake', 'meson', 'cargo', 'go'];
 
 /** The commands that prepare a runner, and the tests, which other groups run. */
-const skip = /apt-get|brew |prepare-runner|download-locked|\.ci\/run/;
+const skip = /apt-get|brew |native-tools|prepare-runner|download-locked|\.ci\/run/;
 
 test("the last commit's jobs build the packages in a clone, and use them", async (t) => {
   process.env['PATH'] = [dirname(process.execPath), process.env['PATH']].join(delimiter);

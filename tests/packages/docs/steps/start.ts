@@ -13,18 +13,18 @@ export const start: Steps = {
   'README.md': {
     // Other tests run the demo, and this one is among the tests.
     'make demo': () => Promise.resolve(),
-    './backtab c++ -std=c++20 -O2 examples/http': async (shell, text) => {
+    './backtab c++ -std=c++23 -O2 examples/http': async (shell, text) => {
       const [compile = '', ...rest] = text.split('\n');
       await shell.run(compile);
       await servesTheRest(/is at port 80/, /^## Run your own server$/m)(shell, rest.join('\n'));
     },
-    './backtab c++ -std=c++20 -O2 examples/hello': prints(seedsPassed(200)),
+    './backtab c++ -std=c++23 -O2 examples/hello': prints(seedsPassed(200)),
     './backtab cargo': servesTheRest(/listening/, hello),
     './backtab up': servesTheRest(undefined, hello),
   },
   'docs/guide/nodejs.md': { './backtab run': prints(/Runs on this disk: 1$/m) },
   'docs/guide/processes.md': { './backtab cc': prints(/^total: 6$/m) },
-  'docs/guide/raft.md': { 'g++ -std=c++20': prints(/^1: hello\n2: hello\n3: hello\n$/) },
+  'docs/guide/raft.md': { 'g++ -std=c++23': prints(/^1: hello\n2: hello\n3: hello\n$/) },
   'docs/reference/tool-api.md': {
     'node check.mjs': prints(/^nodes\[0\]\.disk: expected a name \(1 to 63 characters/),
     'node echo.mjs': async (shell, text) => {
