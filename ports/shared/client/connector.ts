@@ -1,4 +1,3 @@
-import { sleep } from 'backtab/server';
 import type { Endpoint } from './endpoint.ts';
 import { coded, codeOf } from './errors.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -62,7 +61,7 @@ export class Connector {
         )
           error.message += ", and the server's disk has no space left";
         if (!(isLost || isRefused) || attempt === MAX_ATTEMPTS) throw error;
-        await sleep(Math.min(5 * attempt, 150));
+        await this.endpoint.sleep(Math.min(5 * attempt, 150));
       }
     }
   }

@@ -8,6 +8,8 @@ export interface Endpoint {
   readonly url: string;
   readonly exited: Promise<unknown>;
   connect(): Promise<Streams>;
+  /** Waits in real time. The client is loaded late, when a test may have replaced the timers. */
+  sleep(ms: number): Promise<void>;
   /** A connection that has been silent since this `performance.now()` may be lost without having noticed it. */
   doubtfulAtMs?(): number;
   /** Changes when a session has to forget its state, as it does between two tests. */

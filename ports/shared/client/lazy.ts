@@ -38,7 +38,7 @@ export function withLazyClient<
     },
   };
   const endpoint: Endpoint = {
-    ...{ url, exited, doubtfulAtMs },
+    ...{ url, exited, doubtfulAtMs, sleep },
     connect: () => server.connect(),
     logs: () => server.logs(),
     awaitLogs: () => sleep(LOGS_MS),

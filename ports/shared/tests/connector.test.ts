@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { sleep } from 'backtab/server';
 import { Connector } from '../client/connector.ts';
 import { coded } from '../client/errors.ts';
 
@@ -9,6 +10,7 @@ test('a refused connection is tried again under fake timers', async (t) => {
   const connector = new Connector({
     url: 'postgres://server',
     exited: new Promise(() => undefined),
+    sleep,
     connect: () =>
       ++attempts < 3
         ? Promise.reject(coded('ECONNREFUSED', 'the server restarts'))

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { connect } from 'node:net';
+import { sleep } from '../server/timers.ts';
 import type { ServerDescription } from './protocol.ts';
 
 type Client = Record<string, (...args: unknown[]) => Promise<unknown>>;
@@ -22,7 +23,7 @@ export function clientOf(
     // cast: release/servers/client.ts builds it, and its argument is an `Endpoint` of ports/shared/client.
     loaded ??= (
       createRequire(client.beside)('./client-node.cjs') as { clientOf(endpoint: object): Client }
-    ).clientOf({ url, exited, generation, connect: () => open(host, port) });
+    ).clientOf({ url, exited, generation, sleep, connect: () => open(host, port) });
     return await loaded[method]?.(...args);
   };
   return Object.fromEntries(
