@@ -66,9 +66,9 @@ if [ "$status" != 0 ]; then
   exit "$status"
 fi
 
-# is_built_directory PATH : whether a step of CMake's build creates or uses a directory or link there. That
-# is possible only because CMake adds .wasm to a program's name.
-is_built_directory() {
+# is_taken_by_build PATH : whether a step of CMake's build creates or uses a directory or link there, or has
+# it as its output. That is possible only because CMake adds .wasm to a program's name.
+is_taken_by_build() {
   local top=$PWD files=() directory line name=${1##*/} parent here=' ./'
   local creates='[^[:alnum:]]((mkdir|make_directory|copy_directory|symlink|ln)( [^&;|]*)?|-o|--out)[ =]"?'
   until [[ -z $top || -e $top/CMakeFiles/TargetDirectories.txt ]]; do top=${top%/*}; done
@@ -76,6 +76,7 @@ is_built_directory() {
   while IFS= read -r directory; do files+=("$directory/build.make"); done <"$top/CMakeFiles/TargetDirectories.txt"
   parent=$(cd "$(dirname "$1")" && pwd)/
   while IFS= read -r line; do
+    [[ $top/$line != "$parent$name:"* ]] || return 0
     [[ $line == $'\t'* || $line =~ ^\ +(COMMAND|POST_BUILD|PRE_LINK)\ = ]] || continue
     [[ $line != *"$parent$name/"* ]] || return 0
     line=${line//"$parent"/}
@@ -88,7 +89,7 @@ is_built_directory() {
 # A project's scripts do not know that suffix. A link would be destroyed, with the program, by a project that
 # copies it to the plain name itself.
 if [[ $links == yes && $output =~ \.wasm(-[0-9.]+)?$ && -f $output && -z ${BACKTAB_WORK-} && " $* " == *CMakeFiles/*.dir/* ]] &&
-  ! is_check && ! is_built_directory "${output%.wasm*}"; then
+  ! is_check && ! is_taken_by_build "${output%.wasm*}"; then
   if [ ! -e "${output%.wasm*}" ] || head -c 4 "${output%.wasm*}" 2>/dev/null | cmp -s - <(printf '\0asm'); then
     [ "$output" -ef "${output%.wasm*}" ] || cp -f "$output" "${output%.wasm*}"
   fi

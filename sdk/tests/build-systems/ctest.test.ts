@@ -82,3 +82,16 @@ add_custom_target(pack COMMAND mkdir -p late/assets COMMAND test -x ./plain -a -
     await project.run('ls', 'build/site/', 'build/late/assets');
   });
 }
+
+test("a command whose output has a program's name still runs", async (t) => {
+  const project = new Project(t, {
+    'CMakeLists.txt': `${heading('C')}add_executable(app main.c)
+add_custom_command(OUTPUT \${CMAKE_BINARY_DIR}/app COMMAND cp \${CMAKE_SOURCE_DIR}/start.sh app DEPENDS app)
+add_custom_target(launcher ALL SOURCES \${CMAKE_BINARY_DIR}/app)`,
+    'main.c': 'int main(void) {}',
+    'start.sh': '#!/bin/sh',
+  });
+  const generator = 'Unix Makefiles';
+  await project.build({ name: generator, isNew: false, isWrapped: true, generator }, '.');
+  assert.equal(readFileSync(project.path('build/app'), 'utf8').slice(0, 20), '#!/bin/sh\n');
+});
