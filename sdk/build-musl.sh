@@ -89,8 +89,8 @@ make_library() {
   rm $musl/src/*/*.o
   # Builds name these, and all their functions are in libc.a.
   mkdir -p lib
-  for name in crypt dl m pthread resolv rt util xnet anl setjmp c-printscan-{long-double,no-floating-point} \
-    wasi-emulated-{getpid,mman,process-clocks,signal}; do
+  for name in crypt dl m pthread resolv rt util xnet anl setjmp gomp omp iomp5 \
+    c-printscan-{long-double,no-floating-point} wasi-emulated-{getpid,mman,process-clocks,signal}; do
     echo '!<arch>' >"lib/lib$name.a"
   done
 }

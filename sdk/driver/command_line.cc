@@ -75,7 +75,7 @@ constexpr std::array<std::string_view, 9> kMeaningless = {
 // Libraries of native toolchains whose contents are in the C and C++ library or in clang here.
 constexpr auto kBuiltInLibraries = std::to_array<std::string_view>(
     {"gcc", "gcc_s", "gcc_eh", "atomic", "stdc++", "supc++", "nsl", "c++abi", "stdc++fs", "c++fs",
-     "stdc++exp", "ssp", "ssp_nonshared", "mvec", "gomp", "omp", "iomp5"});
+     "stdc++exp", "ssp", "ssp_nonshared", "mvec"});
 
 // Linker options about dynamic loading, ELF and the tuning of other linkers, with their value in
 // the same argument or without one; the names before '=' count.

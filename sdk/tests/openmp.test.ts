@@ -1,5 +1,6 @@
 /** OpenMP's runtime, beside g++'s. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { drivers, root, runOk, runProgram, temporaryDirectory } from '../../tests/support/sdk.ts';
@@ -19,3 +20,16 @@ for (const options of ['-O0 -fopenmp', '-O2 -flto -fopenmp=libgomp -lgomp']) {
     assert.equal((await runProgram(program)).stdout, 'done\n');
   });
 }
+
+test("a project's own library can be named like OpenMP's", async (t) => {
+  const cwd = temporaryDirectory(t);
+  writeFileSync(
+    join(cwd, 'own.c'),
+    '#include <stdio.h>\nint own(void) { return puts("own") < 0; }',
+  );
+  writeFileSync(join(cwd, 'main.c'), 'int own(void); int main(void) { return own(); }');
+  await runOk(drivers.cc, ['-c', 'own.c'], { cwd });
+  await runOk(join(root, '.toolchain/llvm/bin/llvm-ar'), ['rcs', 'libomp.a', 'own.o'], { cwd });
+  await runOk(drivers.cc, ['main.c', '-L.', '-lomp', '-o', 'main.wasm'], { cwd });
+  assert.equal((await runProgram(join(cwd, 'main.wasm'))).stdout, 'own\n');
+});
