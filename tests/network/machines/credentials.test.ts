@@ -115,6 +115,7 @@ suite('NATS credentials', { concurrency: false }, () => {
       [['run', `--carier=${address}`, 'a.wasm'], /unknown option '--carier'/],
       [['run', `--password=${mark}`, 'a.wasm'], /unknown option '--password'/],
       [['run', `-p${mark}`, 'a.wasm'], /unknown option '-p'/],
+      [['up', 'a.json', mark], /too many arguments for 'up': expected 1 argument but got 2 \(/],
       [['run', '--network', address, 'a.wasm'], /--network wss:\/\/\*\*\*@/],
       [['run', '--gateway', `wss://127.0.0.1:1/${mark}`, 'a.wasm'], /--gateway: expected/],
       [['run', '--token-file', mark, 'a.wasm'], /--token-file needs a NATS server/],

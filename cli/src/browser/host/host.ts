@@ -24,7 +24,7 @@ import { browserDirectory, profileOrigin, writeProfile, type Profile } from './p
 /** A host that nobody has connected to after this long ends again. */
 const firstClientWithin = 30_000;
 
-/** How long the browser may take to end when asked, before it is killed. */
+/** How long the browser may take to end when asked, before it is killed. Puppeteer kills a Chromium 5 s after its answer. */
 const browserEndsWithin = 10_000;
 
 /** A tab that is closed for as long, while the browser lives, was closed by itself. */

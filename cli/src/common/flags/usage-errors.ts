@@ -14,7 +14,8 @@ function oneLine(text: string): string {
     .replace(/\n\(Did you mean (.*)\)$/, '; did you mean $1')
     // The value of a misspelled option may be a password.
     .replace(/^(unknown option '(?:--[^=]*(?==)|-[^-])).*'/s, "$1'")
-    .replace(/^(too many arguments.*)\. E(.*)\.$/, '$1: e$2')
+    // So may an argument whose option was forgotten.
+    .replace(/^(too many arguments.*?)\. E(.*? but got \d+).*$/s, '$1: e$2')
     .replace(/^unknown command '(.*\.wasm)'$/, '$&; did you mean "backtab run $1"?');
 }
 
