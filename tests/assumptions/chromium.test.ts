@@ -55,14 +55,17 @@ test(
     await putValue(page, 1, 'strict');
     const old = logs();
     assert.ok(await page.evaluate(() => 'userAgentData' in navigator));
-    await page.evaluate(async () => {
-      const opening = indexedDB.open('scratch');
-      await new Promise((resolve) => (opening.onsuccess = resolve));
-      opening.result.close();
-      await new Promise((resolve) => (indexedDB.deleteDatabase('scratch').onsuccess = resolve));
-    });
     assert.notEqual(old.length, 0);
-    while (logs().some((log) => old.includes(log))) await delay(10, undefined, { signal });
+    // A single deletion can be without this effect, so backtab repeats it, too.
+    while (logs().some((log) => old.includes(log))) {
+      await page.evaluate(async () => {
+        const opening = indexedDB.open('scratch');
+        await new Promise((resolve) => (opening.onsuccess = resolve));
+        opening.result.close();
+        await new Promise((resolve) => (indexedDB.deleteDatabase('scratch').onsuccess = resolve));
+      });
+      await delay(100, undefined, { signal });
+    }
   },
 );
 
