@@ -104,7 +104,6 @@ extend "$src/random.cpp" behavior \
 # File systems.
 extend "$src/filesystem/operations.cpp" behavior \
   '/^bool __create_directories\(/,/^}/{s/^ *const path parent =/bool made_parent = false; &/;s/__create_directories\(parent/made_parent = &/;s/return ret;/return ret || made_parent;/;}' \
-  '/^bool __equivalent\(/,/^}/s/^ *error_code ec1, ec2;/& if ((status(p1, ec1).type() == file_type::not_found) != (status(p2, ec2).type() == file_type::not_found)) return false;/' \
   's/^ *result = __canonical\("", /if (__glibc_behavior) m_ec.clear(); else &/'
 
 # Regular expressions. The limit of steps only ends a search that has taken seconds.

@@ -113,7 +113,9 @@ void UseStrings() {
 
 void UsePaths() {
   Print("create_directories", std::filesystem::create_directories("a/b/"));
-  Print("equivalent", std::filesystem::equivalent("a", "missing"));
+  std::error_code error;
+  const bool is_same = std::filesystem::equivalent("a", "missing", error);
+  Print("equivalent", is_same, static_cast<bool>(error));
 }
 
 void SeekInput() {
