@@ -8,7 +8,7 @@ import { stepOf } from '../packages/docs/steps.ts';
 import { releasedEditions, releases, type Edition } from './manuals/editions.ts';
 import { essenceOf, planOf } from './manuals/plan.ts';
 import { frozenScript, quick, slower, whyNotRunnable } from './manuals/runners.ts';
-import { releasedStepOf, releasedSteps } from './manuals/steps.ts';
+import { inTodaysWords, releasedStepOf, releasedSteps } from './manuals/steps.ts';
 import { frozenReleases } from './releases.ts';
 import { frozenScripts } from './scripts.ts';
 
@@ -82,7 +82,7 @@ test("commands that today's manual no longer has keep a step", () => {
   const today = new Set([...pages, ...others].flatMap((page) => blocksOf(page)).map(essenceOf));
   const stepless = followed.flatMap(({ edition, blocks }) =>
     blocks
-      .filter((block) => block.language === 'sh' && !today.has(essenceOf(block)))
+      .filter((block) => block.language === 'sh' && !today.has(essenceOf(inTodaysWords(block))))
       .filter((block) => releasedStepOf(block) === undefined)
       .map(({ line }) => `${edition.name}:${line}`),
   );

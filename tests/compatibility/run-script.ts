@@ -45,8 +45,10 @@ export async function runScript(script: FrozenScript): Promise<ToolResult> {
   if (needs !== undefined && needs !== 'rust') await project.install(needs);
   if (!isShell) await addFolder(script, cwd);
   else if (needs === 'redis') await addIoredis(cwd);
-  for (const linked of ['build', 'node_modules/@types', 'node_modules/puppeteer-core'])
+  for (const linked of ['build', 'node_modules/@types'])
     symlinkSync(join(root, linked), join(cwd, linked));
+  // The scripts were written with this version. Later ones cannot evaluate in a worker that already runs.
+  symlinkSync(join(root, 'node_modules/puppeteer-24'), join(cwd, 'node_modules/puppeteer-core'));
   symlinkSync(backtabCommand, join(cwd, 'backtab'));
   const bin = join(cwd, 'node_modules/.bin');
   mkdirSync(bin);

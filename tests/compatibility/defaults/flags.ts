@@ -9,6 +9,8 @@ const shortest: Readonly<Record<string, string>> = {
 };
 
 for (const [path, command] of commands) {
+  // cast: commander gives a flag such as --no-reload its default only when it begins to parse.
+  (command as unknown as { _prepareForParse(): void })._prepareForParse();
   for (const option of command.options) {
     const value: unknown = command.getOptionValue(option.attributeName());
     const isUnset = value === false || (Array.isArray(value) && value.length === 0);

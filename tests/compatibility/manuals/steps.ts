@@ -70,7 +70,11 @@ export const releasedSteps: Steps = {
   },
 };
 
-/** Today's steps are found by commands that name a newer standard. The block still runs as it was released. */
+/** Finds a block in today's manual, which names a newer standard. The block still runs as it was released. */
+export const inTodaysWords = (block: Block): Block => ({
+  ...block,
+  text: block.text.replaceAll('-std=c++20', '-std=c++23'),
+});
+
 export const releasedStepOf = (block: Block): Step | undefined =>
-  stepOf(block, releasedSteps) ??
-  stepOf({ ...block, text: block.text.replace('-std=c++20', '-std=c++23') });
+  stepOf(block, releasedSteps) ?? stepOf(inTodaysWords(block));

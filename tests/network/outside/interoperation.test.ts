@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { on, once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { suite, test } from 'node:test';
 import { client as wisp } from '@mercuryworkshop/wisp-js/client';
 import { logging, server as wispServer } from '@mercuryworkshop/wisp-js/server';
@@ -98,7 +99,9 @@ suite('Wisp between implementations', { timeout }, () => {
     outside(async (it) => {
       logging.set_level(logging.NONE);
       wispServer.options.allow_loopback_ips = true;
+      const sockets: Duplex[] = [];
       const http = createServer().on('upgrade', (request, socket, head) => {
+        sockets.push(socket);
         delete request.headers['sec-websocket-protocol'];
         wispServer.routeRequest(request, socket, head);
       });
@@ -111,6 +114,8 @@ suite('Wisp between implementations', { timeout }, () => {
         assert.deepEqual(it.log, []);
       } finally {
         http.close();
+        // The WebSocket of Node.js keeps the connection whose handshake it has rejected.
+        for (const socket of sockets) socket.destroy();
       }
     }),
   );
