@@ -3,12 +3,6 @@ import { request } from './records.ts';
 const SCRATCH = 'backtab/1/new-log';
 
 /**
- * LevelDB forgets the request for a new log if it merges it with another write, and a page cannot see
- * whether it did. Beside a busy database, about one request in sixteen is lost.
- */
-const REQUESTS = 3;
-
-/**
  * Makes Chromium begin a new log for the databases of this origin; elsewhere it does nothing.
  *
  * Chromium keeps them in LevelDB. Its process may be killed while it appends a record to the log; the
@@ -19,11 +13,18 @@ const REQUESTS = 3;
 export async function beginNewLog(factory: IDBFactory): Promise<void> {
   if (!('userAgentData' in navigator)) return;
   try {
-    for (let count = 0; count < REQUESTS; count++) {
-      (await request(factory.open(SCRATCH))).close();
-      await request(factory.deleteDatabase(SCRATCH));
-    }
+    (await request(factory.open(SCRATCH))).close();
+    await request(factory.deleteDatabase(SCRATCH));
   } catch {
     // On a full disk, for one. The log is most likely whole, and the databases can be used.
   }
+}
+
+/**
+ * Asks twice more. LevelDB forgets a request that it merges with another write, and a page cannot see
+ * whether it did. Beside a busy database, about one request in sixteen is lost.
+ */
+export async function insistOnNewLog(factory: IDBFactory): Promise<void> {
+  await beginNewLog(factory);
+  await beginNewLog(factory);
 }

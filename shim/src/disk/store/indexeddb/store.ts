@@ -14,7 +14,7 @@ import {
 } from './blobs.ts';
 import { BlockReader } from './block-reader.ts';
 import { addToCatalog, databaseNames, removeFromCatalog } from './catalog.ts';
-import { beginNewLog } from './chromium-log.ts';
+import { beginNewLog, insistOnNewLog } from './chromium-log.ts';
 import { reclaimQuota } from './chromium-quota.ts';
 import {
   findRecords,
@@ -94,6 +94,8 @@ export class IndexedDbStore implements NamedStore {
   readonly #indexedDB: IDBFactory;
   readonly #ownership: Ownership;
   #database: IDBDatabase | undefined;
+  /** The repeated requests for a new log. They would lengthen every start, so only `close` awaits them. */
+  #newLog: Promise<void> | undefined;
   readonly #blocks = new BlockReader(
     () => this.#connection(),
     () => this.#measureUsage(),
@@ -127,6 +129,7 @@ export class IndexedDbStore implements NamedStore {
         for (const fail of this.#commits) fail(new Error('the browser has closed its database'));
       };
       this.#database = database;
+      this.#newLog = insistOnNewLog(this.#indexedDB);
     } catch (error) {
       await this.close();
       throw new DiskError(
@@ -183,6 +186,7 @@ export class IndexedDbStore implements NamedStore {
     // Such a commit may not have its transaction yet.
     if (this.#committing?.mayRepeat === true) await this.#committing.done.catch(() => undefined);
     this.#disconnect();
+    if (this.#newLog !== undefined) await this.#newLog;
     this.#ownership.release();
   }
 
