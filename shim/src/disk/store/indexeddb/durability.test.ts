@@ -32,7 +32,9 @@ async function openStore(t: TestContext) {
   const store = new IndexedDbStore({ name: `net/${++disks}` });
   await store.open();
   t.after(() => store.close());
-  const database = mock.calls.at(-1)?.result?.result ?? assert.fail();
+  const database =
+    mock.calls.findLast((call) => call.arguments[0] === nameInOrigin(store.name))?.result?.result ??
+    assert.fail();
   return { store, database, opened: mock.calls.map((call) => call.arguments[0]) };
 }
 
@@ -151,7 +153,9 @@ test('in Chromium, a database is created and deleted first, which replaces a tor
   extendNavigator(t, chromium);
   const { mock } = t.mock.method(indexedDB, 'deleteDatabase');
   const { store, opened } = await openStore(t);
-  assert.deepEqual(opened, [mock.calls[0]?.arguments[0], nameInOrigin(store.name)]);
+  assert.deepEqual(opened.slice(0, 2), [mock.calls[0]?.arguments[0], nameInOrigin(store.name)]);
+  await store.close();
+  assert.equal(mock.callCount(), 3);
 });
 
 test('in Chromium, reclaiming space starts a compaction, and leaves no record', async (t) => {
