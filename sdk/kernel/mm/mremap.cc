@@ -44,7 +44,8 @@ void CopyContents(UserAddress from, UserAddress to, size_t size) {
 
 long Move(UserAddress from, size_t old_size, UserAddress to, size_t new_size, bool keep_old) {
   Region region;
-  const Region& model = RegionsIn(from, from + 1).front();
+  const RegionSlice at_start = RegionsIn(from, from + 1);
+  const Region& model = at_start.front();
   // Pages that two mappings use stay where they are.
   const size_t leaving = keep_old || model.users > 1 ? 0 : old_size;
   RETURN_IF_ERROR(Prepare(model, from, leaving, to, new_size, region));
@@ -86,7 +87,8 @@ SYSTEM_CALL(mremap, (UserAddress address, size_t old_size, size_t new_size, int 
   if (old_size == 0) return -EINVAL;
   const UserAddress end = address + old_size;
   if (end < address || !IsOneMapping(address, end)) return -EFAULT;
-  const Region& last = RegionsIn(end - 1, end).front();
+  const RegionSlice at_end = RegionsIn(end - 1, end);
+  const Region& last = at_end.front();
   if (keep_old && (last.shared || last.backing)) return -EINVAL;
   const size_t more = keep_old ? new_size : new_size - std::min(old_size, new_size);
   if (!MayGrow(more, last.is_data() ? more : 0)) return -ENOMEM;

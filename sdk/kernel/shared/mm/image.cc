@@ -80,7 +80,7 @@ void LeaveCountersToInstance(const Instance& instance, Segment& initial) {
   const uintptr_t address = host::CountersAddress(instance.id());
   if (address == 0 || address > instance.size() - sizeof ranges) return;
   CopyToKernel(ranges, instance, address, sizeof ranges);
-  for (const auto [begin, size] : ranges) {
+  for (const auto& [begin, size] : ranges) {
     if (size > 0) initial.Discard({begin, begin + size});
   }
 }
