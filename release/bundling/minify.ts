@@ -1,7 +1,7 @@
 /**
  * Minifies a bundle, but keeps the names of its functions, classes and methods, so that stack traces need no
  * source map. esbuild cannot do that: its `keepNames` only sets the property `name`, which Firefox's stack
- * traces ignore, and it renames private methods.
+ * traces ignore, and it renames private methods. So do newer versions of oxc-minify than the pinned one.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
