@@ -240,7 +240,8 @@ export class Reader {
       const kind = this.byte();
       if (kind > 2) throw new RangeError(`attributes of kind ${kind} are unknown`);
       const value = this.name();
-      if (kind === VERSION_SUFFIX && withSuffix) name += value;
+      // After a label, it completes the version of the interface that the label implements.
+      if (kind === VERSION_SUFFIX && withSuffix && name.includes('@')) name += value;
     }
     return name;
   }

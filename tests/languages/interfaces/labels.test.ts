@@ -67,7 +67,15 @@ test('the page supplies a labeled interface of WASI, as in jco', async (t) => {
 });
 
 test("a version's suffix belongs to the name", async (t) => {
-  const program = await reading('"wasi:clocks/monotonic-clock@0.2" (versionsuffix ".6")');
+  const program = await reading('"wasi:clocks/monotonic-clock@0.2" (version-suffix ".6")');
   const { read } = await start(t, { program }).exports;
   assert.equal(typeof (await read()), 'bigint');
+});
+
+test("the suffix of an implemented interface's version does not belong to the label", async (t) => {
+  const program = await reading(
+    '"fake" (implements "wasi:clocks/monotonic-clock@0.2") (version-suffix ".6")',
+  );
+  const { read } = await start(t, { program, imports: { fake: { now: () => 7n } } }).exports;
+  assert.equal(await read(), 7n);
 });
