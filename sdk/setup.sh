@@ -11,7 +11,7 @@
 # For working on backtab itself:
 #   cmake         checks that there is CMake 4.4, which `toolchain` does, too
 #   tests         the Debian packages that the tests use: GoogleTest, redis-cli and so on
-#   build-systems  the newest CMake and Ninja, Conan and vcpkg from conda-forge, and clangd
+#   build-systems  the newest CMake and Ninja, Conan and vcpkg from conda-forge; Debian's CMake and clangd
 #   gallery       the tools that ports are built with: Meson, Autotools, pkg-config and so on
 #   census        the tools and native libraries that the packages of `make census` need
 #   llhttp, mbedtls   the libraries that raftd is built with

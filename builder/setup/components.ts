@@ -244,8 +244,15 @@ export const developmentComponents: Record<string, Component> = {
     },
   },
   'build-systems': {
-    needs: async (steps) => absent(`clangd clangd-${await debianLlvm(steps)} git zip unzip`),
-    install: (steps) => fromConda(steps, 'build-systems', buildSystems),
+    needs: async (steps) =>
+      absent(`clangd clangd-${await debianLlvm(steps)} git zip unzip cmake=/usr/bin/cmake`),
+    async install(steps) {
+      await fromConda(steps, 'build-systems', buildSystems);
+      // Users' projects may still be built with Debian's CMake, which a newer one hides in PATH.
+      fs.mkdirSync(steps.path('debian-cmake'), { recursive: true });
+      for (const name of ['cmake', 'cpack', 'ctest'])
+        link(`/usr/bin/${name}`, steps.path('debian-cmake', name));
+    },
   },
   gallery: { needs: () => absent(`${buildTools} ${galleryTools}`) },
   census: { needs: () => absent(`${buildTools} ${censusNeeds}`) },

@@ -107,6 +107,7 @@ file(TOUCH \${CURRENT_PACKAGES_DIR}/share/answer/copyright)`,
 test('Conan builds a dependency with the profile, once for each toolchain', async (t) => {
   const files = {
     'conan/remotes.json': '{ "remotes": [] }',
+    'conan/settings_user.yml': 'compiler: { gcc: { version: ["16"] } }',
     'conanfile.txt': '[requires]\nanswer/1.0\n[generators]\nCMakeDeps\nCMakeToolchain',
     'answer/conanfile.py': `from conan import ConanFile
 from conan.tools.cmake import CMake

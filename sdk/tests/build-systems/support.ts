@@ -14,6 +14,9 @@ import {
 /** The environment from conda-forge. */
 export const newest = join(root, '.toolchain/build-systems');
 
+/** Links to Debian's commands. Tests that do not set up `build-systems` take any CMake. */
+const debians = join(root, '.toolchain/debian-cmake');
+
 /** A way to run CMake. */
 export interface Setup {
   readonly name: string;
@@ -45,7 +48,7 @@ export class Project {
     assert.ok(!isNew || existsSync(newest), 'run sdk/setup.sh build-systems');
     this.cwd = temporaryDirectory(t);
     this.env = {
-      PATH: `${isNew ? `${newest}/bin:` : ''}${process.env['PATH'] ?? ''}`,
+      PATH: `${isNew ? `${newest}/bin` : debians}:${process.env['PATH'] ?? ''}`,
       BACKTAB_PREFIX: this.path('prefix'),
       CMAKE_BUILD_PARALLEL_LEVEL: '1',
       MAKEFLAGS: undefined,
