@@ -143,7 +143,10 @@ test('an Autoconf script that another script starts knows the target', async (t)
   }
   await runOk('autoconf', [], { cwd: join(cwd, 'real') });
   const native = (await runOk('./configure', [], { cwd })).stdout;
-  const triples = `wasm32-unknown-linux-musl ${native.split(' ')[1]}`;
+  // The machine's compiler may name another vendor than config.guess does.
+  const machine = (await runOk('cc', ['-dumpmachine'])).stdout.trim();
+  const build = (await runOk('sh', ['real/config.sub', machine], { cwd })).stdout.trim();
+  const triples = `wasm32-unknown-linux-musl ${build}`;
   assert.equal((await backtab('configure')).stdout, `${triples} ${prefix} no\n`);
   assert.equal((await backtab('env', './configure', 'CC=cc')).stdout, native);
   assert.equal((await backtab('env', 'env', '-u', 'CC', './configure')).stdout, native);
