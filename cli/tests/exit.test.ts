@@ -88,8 +88,9 @@ function forceEnd(code: string, flags: string[] = [], env = {}) {
 }
 
 test('a forced end writes coverage, the compile cache and a heap profile', () => {
-  const env = { NODE_V8_COVERAGE: 'coverage', NODE_COMPILE_CACHE: 'cache' };
-  assert.equal(forceEnd('', [], env).status, 3);
+  // Node.js turns the cache off while it collects coverage.
+  for (const env of [{ NODE_V8_COVERAGE: 'coverage' }, { NODE_COMPILE_CACHE: 'cache' }])
+    assert.equal(forceEnd('', [], env).status, 3);
   assert.equal(forceEnd('', ['--heap-prof', '--heap-prof-dir=heap']).status, 3);
   const written = readdirSync(scratch, { recursive: true }).join('\n');
   for (const file of [/^coverage\/./m, /^cache\/.+\/./m, /^heap\/./m]) assert.match(written, file);
