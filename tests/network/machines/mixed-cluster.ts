@@ -3,7 +3,7 @@
  * nothing in common but a NATS server on a fifth. What runs there is what users run: `backtab run`,
  * `backtab join` and raftd.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { toolchain } from '../../../builder/checkout.ts';
@@ -147,7 +147,8 @@ class TabNode extends MixedNode {
     const { browserPid } = JSON.parse(
       readFileSync(join(this.#profile, 'backtab.json'), 'utf8'),
     ) as { readonly browserPid?: number };
-    if (browserPid === undefined) return false;
+    // After a kill of the whole machine, the file names the old browser until the next one runs.
+    if (browserPid === undefined || !existsSync(`/proc/${browserPid}`)) return false;
     process.kill(browserPid, 'SIGKILL');
     return true;
   }
