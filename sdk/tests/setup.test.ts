@@ -135,17 +135,31 @@ case "$*" in *-y*) echo "$*" >'${directory}/request'; echo 'E: Broken packages' 
   const args = [
     join(root, 'builder/setup/main.ts'),
     join(directory, 'toolchain'),
-    'cmake',
+    'gdb',
     'gallery',
   ];
   const { status, stderr } = await run(process.execPath, args, { env });
   assert.equal(status, 1);
   if (process.getuid?.() === 0) {
-    assert.match(stderr, /could not install cmake .*meson.*: Broken packages \(see .*setup\.log\)/);
-    assert.match(readFileSync(join(directory, 'request'), 'utf8'), /install .* cmake .*meson/);
+    assert.match(stderr, /could not install gdb .*meson.*: Broken packages \(see .*setup\.log\)/);
+    assert.match(readFileSync(join(directory, 'request'), 'utf8'), /install .* gdb .*meson/);
   } else {
-    assert.match(stderr, /missing Debian packages; as root run: apt-get install cmake .*meson/);
+    assert.match(stderr, /missing Debian packages; as root run: apt-get install gdb .*meson/);
   }
+});
+
+test('a checkout refuses an older CMake than 4.4, and says how to get one', async (t) => {
+  const directory = temporaryDirectory(t);
+  const setUpWith = (version: string) => {
+    const script = `#!/bin/sh\necho cmake version ${version}\n`;
+    writeFileSync(join(directory, 'cmake'), script, { mode: 0o755 });
+    const args = [join(root, 'builder/setup/main.ts'), join(directory, 'toolchain'), 'cmake'];
+    return run(process.execPath, args, { env: { PATH: `${directory}${delimiter}/usr/bin` } });
+  };
+  const { status, stderr } = await setUpWith('3.25.1');
+  assert.equal(status, 1);
+  assert.match(stderr, /CMake 4\.4 .* \(cmake is 3\.25\); as root run tools\/native-tools\.sh/);
+  for (const version of ['4.4.0', '4.10.1']) assert.equal((await setUpWith(version)).status, 0);
 });
 
 test('a wasi-sdk supplies the compiler', async (t) => {
