@@ -76,7 +76,7 @@ const CardFormat* FindCardFormat(const Instance& instance, uintptr_t heap_begin)
 // Counters that belong to no process are never copied, swapped or reset. They add up what all
 // processes of an instance have run, however those have ended.
 void LeaveCountersToInstance(const Instance& instance, Segment& initial) {
-  uint32_t ranges[2][2];
+  uint32_t ranges[2][2] = {};
   const uintptr_t address = host::CountersAddress(instance.id());
   if (address == 0 || address > instance.size() - sizeof ranges) return;
   CopyToKernel(ranges, instance, address, sizeof ranges);
