@@ -71,6 +71,24 @@ test('a handle that is lent to a component stays until that call has returned', 
   }
 });
 
+test('a component can call a function that it has lifted itself, also with overlapping lists', async (t) => {
+  const options = '(memory (core memory $i "memory")) (realloc (core func $i "realloc"))';
+  const program = await parse(`(component
+    (core module $m (memory (export "memory") 1) (data (i32.const 16) "\\01\\02\\03\\04")
+      (func (export "realloc") (param i32 i32 i32 i32) (result i32)
+        (drop (memory.grow (i32.const 1))) i32.const 18)
+      (func (export "load") (param i32 i32) (result i32) (i32.load (local.get 0))))
+    (core instance $i (instantiate $m))
+    (func $load (param "bytes" (list u8)) (result u32) (canon lift (core func $i "load") ${options}))
+    (core func $load (canon lower (func $load) ${options}))
+    (core module $caller (import "" "load" (func $load (param i32 i32) (result i32)))
+      (func (export "run") (result i32) (call $load (i32.const 16) (i32.const 4))))
+    (core instance $caller (instantiate $caller (with "" (instance (export "load" (func $load))))))
+    (func (export "run") (result u32) (canon lift (core func $caller "run"))))`);
+  const { run } = await start(t, { program }).exports;
+  assert.equal(await run(), 0x04030201);
+});
+
 interface Passing {
   /** The parameters and the result. */
   readonly type: string;

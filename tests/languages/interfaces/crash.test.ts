@@ -1,5 +1,6 @@
 /** What the user of a C++ library learns about its crash. */
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { buildEndings, start } from './support.ts';
@@ -53,6 +54,15 @@ test('a failed assertion and an overflow are named, and other output is not', as
   const { message } = await crash(t, program, 'storm');
   assert.ok(message.includes(`${THROWN} storm`), message);
   assert.doesNotMatch(message, /ThrowAndCatch/);
+});
+
+test('a library without the export backtab:uncaught, as of 0.4.0, runs and reports a crash', async (t) => {
+  const program = await buildEndings('older');
+  const bytes = readFileSync(program, 'latin1');
+  writeFileSync(program, bytes.replaceAll('backtab:uncaught', 'something-unused'), 'latin1');
+  const { message, stderr } = await crash(t, program, 'method');
+  assert.match(message, /an exception was not caught/);
+  assert.equal(stderr, '');
 });
 
 test('a stripped library whose stderr is cancelled still reports its exception', async (t) => {
