@@ -163,6 +163,7 @@ test('parameters and results that are too many for core values go through memory
   const given = ['smörgås', ...Array.from({ length: 16 }, (_, i) => i)];
   const freed: CoreValue[] = [];
   const call = makeComponentCall({ kind: 'function', params, result: text }, caller, provider, {
+    enter: () => undefined,
     // The callee: it returns where its first parameter lies.
     call: (...args) => {
       assert.equal(args.length, 1);

@@ -29,8 +29,10 @@ export function coreType({ params, result }: FunctionType): {
   };
 }
 
-/** The core functions of the component that is called. */
+/** The component that is called. */
 export interface Callee {
+  /** Returns what to wait for if the component is busy with another call. */
+  readonly enter: () => Promise<void> | undefined;
   /** The function itself, which may wait. */
   readonly call: (...args: CoreValue[]) => Promise<unknown>;
   /** Frees what the result took up. */
@@ -58,7 +60,7 @@ export function makeComponentCall(
   type: FunctionType,
   caller: Side,
   provider: Side,
-  { call, postReturn }: Callee,
+  { enter, call, postReturn }: Callee,
   { hasThreads, isAdapter = false }: CallerTraits = {},
 ): (...args: CoreValue[]) => Promise<CoreValue | undefined> {
   const params: ValueType = { kind: 'record', fields: type.params };
@@ -70,11 +72,14 @@ export function makeComponentCall(
 
   return async (...args) => {
     caller.memory.renew();
-    provider.memory.renew();
     const values = liftPassed(fromCaller, params, args, MAX_FLAT_PARAMS);
     const lent = caller.handles.takeLent();
     const endsEarly = lent.length > 0 && hasThreads?.() === true;
     if (endsEarly) caller.handles.endLending(lent);
+    // The arguments are lifted first, because other threads can reuse their handles during the wait.
+    const turn = enter();
+    if (turn !== undefined) await turn;
+    provider.memory.renew();
     const lowered = lowerArguments(provider, params, values);
     const loans = provider.handles.takeLoans();
     // cast: the function has the core type that its component type prescribes.

@@ -106,6 +106,10 @@ export class Guest {
   turnDue(): boolean {
     const isStalled = this.scheduler && (this.#stall = this.scheduler.stallAtCall());
     if (!isStalled && !this.timeSlice.isOverAtCall()) return false;
+    if (!this.suspensions.canSuspend) {
+      this.#stall = undefined;
+      return false;
+    }
     // A call is left behind where the engine did not let the stack wait.
     this.#willWait(undefined);
     return true;
@@ -117,7 +121,7 @@ export class Guest {
    */
   turnDueAtReading(): boolean {
     if (this.hasThreads || this.suspensions.host.isHoldingUp?.() !== true) return false;
-    if (this.suspensions.isReporting?.()) return false;
+    if (!this.suspensions.canSuspend || this.suspensions.isReporting?.()) return false;
     this.#willWait(undefined);
     return true;
   }

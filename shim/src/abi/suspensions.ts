@@ -33,6 +33,8 @@ export class Suspensions {
   /** The modules of {@link Suspensions.trapping}, by type. */
   readonly #modules = new Map<string, WebAssembly.Module>();
   #isEnded = false;
+  /** How many functions of {@link Suspensions.onHostStack} are running. */
+  #hostStackCalls = 0;
 
   constructor(host: Host, isReporting?: () => boolean) {
     this.isReporting = isReporting;
@@ -42,6 +44,11 @@ export class Suspensions {
   /** Whether {@link Suspensions.end} was called. */
   get isEnded(): boolean {
     return this.#isEnded;
+  }
+
+  /** Whether the running stack can be suspended. If not, a call skips the waits that it does not need. */
+  get canSuspend(): boolean {
+    return this.#hostStackCalls === 0;
   }
 
   /** How many waits are pending. */
@@ -97,6 +104,20 @@ export class Suspensions {
     return (...args) => {
       this.throwIfEnded();
       return fn(...args);
+    };
+  }
+
+  /** Wraps a function of the program that the host calls without a new stack, such as `realloc`. */
+  onHostStack<Args extends unknown[], Result>(
+    fn: (...args: Args) => Result,
+  ): (...args: Args) => Result {
+    return (...args) => {
+      this.#hostStackCalls++;
+      try {
+        return fn(...args);
+      } finally {
+        this.#hostStackCalls--;
+      }
     };
   }
 

@@ -8,6 +8,7 @@ import { testHost } from '../../host/testing/hosts.ts';
 import { adapt } from '../adapt.ts';
 import type { OutputSink } from '../standard-streams.ts';
 import { createFilesystem } from '../filesystem.ts';
+import { ClosedFiles } from '../filesystem/closed-files.ts';
 import { compose, embedWorld, makeComponent, type TestWorld } from '../testing/components.ts';
 import { runGuest, type GuestOptions, type GuestResult } from '../testing/run-guest.ts';
 import { watCommand, type WatGuest } from '../testing/wat.ts';
@@ -211,6 +212,80 @@ test('a virtual file system has descriptors of its own, and hears when they are 
   ];
   const { stdout, outcome } = await runBoth(await compose(parts, 'program'));
   assert.deepEqual([stdout, outcome], ['/virtualx!-x/!', succeeded]);
+});
+
+/** Has `$save`, which creates /saved and closes it. Address 192 must hold the handle of the root. */
+const saving = {
+  world: ['wasi:filesystem/types', 'wasi:filesystem/preopens'],
+  imports: `${countDirectories.imports}
+    (import "wasi:filesystem/types@0.2.0" "[method]descriptor.open-at"
+      (func $open (param i32 i32 i32 i32 i32 i32 i32)))
+    (import "wasi:filesystem/types@0.2.0" "[resource-drop]descriptor" (func $close (param i32)))`,
+  definitions: `(data (i32.const 200) "saved")
+    (func $find-root
+      (call $list (i32.const 0))
+      (i32.store (i32.const 192) (i32.load (i32.load (i32.const 0)))))
+    (func $save
+      (call $open (i32.load (i32.const 192)) (i32.const 0) (i32.const 200) (i32.const 5)
+        (i32.const 1) (i32.const 2) (i32.const 16))
+      (call $close (i32.load (i32.const 20))))`,
+};
+
+async function assertSaves(program: Uint8Array<ArrayBuffer>): Promise<void> {
+  const disk = await openDisk(testHost, new MemoryStore());
+  const closedFiles = new ClosedFiles(testHost);
+  const mounts = [{ path: '/', disk }];
+  const filesystem = createFilesystem({ host: testHost, mounts, closedFiles });
+  assert.deepEqual((await runGuest(program, { filesystem, closedFiles })).outcome, succeeded);
+  assert.ok(disk.lookup(disk.root, 'saved'));
+  await disk.close();
+}
+
+/** Composes a command that calls `ask` of a library. */
+async function asking(library: Uint8Array): Promise<Uint8Array<ArrayBuffer>> {
+  const imports = '(import "test:parts/ask@0.1.0" "ask" (func $ask (result i32)))';
+  const program = await command({ imports, body: '(drop (call $ask))' }, ['test:parts/ask']);
+  const parts = [
+    { name: 'library', component: library },
+    { name: 'program', component: program, from: { 'test:parts/ask': 'library' } },
+  ];
+  return await compose(parts, 'program');
+}
+
+test('post-return can close a written file', async () => {
+  const library = await provider(
+    { imports: saving.world, exports: ['test:parts/ask'] },
+    `${saving.imports} $DEFINITIONS ${saving.definitions}
+    (func (export "test:parts/ask@0.1.0#ask") (result i32) (call $find-root) (i32.const 0))
+    (func (export "cabi_post_test:parts/ask@0.1.0#ask") (param i32) (call $save))`,
+  );
+  await assertSaves(await asking(library));
+});
+
+test('realloc can close a written file', async () => {
+  const guest = {
+    ...saving,
+    allocating: '(if (i32.load (i32.const 192)) (then (call $save)))',
+    body: '(call $find-root) (call $list (i32.const 0))',
+  };
+  await assertSaves(await watCommand(guest));
+  await assertSaves(await command(guest, saving.world));
+});
+
+test('post-return can call imports after its time slice has ended', async () => {
+  const library = await provider(
+    { imports: ['wasi:cli/stdout', 'wasi:io/streams'], exports: ['test:parts/ask'] },
+    `(import "wasi:cli/stdout@0.2.0" "get-stdout" (func $stdout (result i32)))
+    (import "wasi:io/streams@0.2.0" "[method]output-stream.check-write" (func $check (param i32 i32)))
+    $DEFINITIONS
+    (func (export "test:parts/ask@0.1.0#ask") (result i32) (call $stdout))
+    (func (export "cabi_post_test:parts/ask@0.1.0#ask") (param $stream i32) (local $calls i32)
+      (loop $again
+        (call $check (local.get $stream) (i32.const 0))
+        (local.set $calls (i32.add (local.get $calls) (i32.const 1)))
+        (br_if $again (i32.lt_u (local.get $calls) (i32.const 2000000)))))`,
+  );
+  assert.deepEqual((await runGuest(await asking(library))).outcome, succeeded);
 });
 
 const printerWorld = {

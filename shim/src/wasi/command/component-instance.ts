@@ -102,7 +102,7 @@ export class ComponentInstance {
     this.#host = host;
     this.#core = new CoreInstances(program, host.suspensions, (component, plain) => {
       const realloc = this.#builtins[component]?.asRealloc(plain) ?? plain;
-      return this.#threads[component]?.borrowing(realloc) ?? realloc;
+      return this.#onHostStack(realloc, component);
     });
     const imports = program.instances.flatMap((instance) =>
       instance.module.imports.map(({ module, name }) => this.#imported(instance, module, name)),
@@ -451,9 +451,9 @@ export class ComponentInstance {
         this.#side(component, options),
         this.#side(callee.component, callee.options),
         {
+          enter: () => this.#turns.enter(component, callee.component),
           call: this.#whenWaiting(this.#core.function(callee.core), callee.component),
-          postReturn:
-            (postReturn && this.#threads[callee.component]?.borrowing(postReturn)) ?? postReturn,
+          postReturn: postReturn && this.#onHostStack(postReturn, callee.component),
         },
         {
           hasThreads: () => this.#guest(component).hasThreads,
@@ -465,8 +465,6 @@ export class ComponentInstance {
     const run = async (args: CoreValue[], resume: (result: unknown) => void): Promise<void> => {
       try {
         call ??= make();
-        const turn = this.#turns.enter(component, callee.component);
-        if (turn !== undefined) await turn;
         const result = await call(...args);
         this.#turns.leave(callee.component);
         resume(result);
@@ -511,6 +509,14 @@ export class ComponentInstance {
       this.#waiting.set(fn, waiting);
     }
     return waiting;
+  }
+
+  /** Makes a function that cannot wait one that the host can call at any time. */
+  #onHostStack<Args extends unknown[], Result>(
+    fn: (...args: Args) => Result,
+    component: number,
+  ): typeof fn {
+    return this.#host.suspensions.onHostStack(this.#threads[component]?.borrowing(fn) ?? fn);
   }
 
   #asPostReturn<Result>(fn: (...args: CoreValue[]) => Result, component: number): typeof fn {

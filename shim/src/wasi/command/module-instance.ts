@@ -117,7 +117,8 @@ export class ModuleInstance {
     const realloc = exports.cabi_import_realloc ?? exports.cabi_realloc;
     if (linear instanceof WebAssembly.Memory) {
       // The canonical ABI fixes the type of an export of this name.
-      memory.attach(linear, typeof realloc === 'function' ? (realloc as Realloc) : undefined);
+      const allocate = typeof realloc === 'function' ? (realloc as Realloc) : undefined;
+      memory.attach(linear, allocate && guest.suspensions.onHostStack(allocate));
     }
     return instance;
   }

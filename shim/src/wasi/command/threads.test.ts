@@ -365,6 +365,52 @@ test('threads call other components, which have threads of their own', async () 
   assert.equal(stdout, '1234');
 });
 
+test('a call that waits for a busy component keeps the arguments that it was made with', async () => {
+  // The library sleeps, and then prints the text to the stream that it has borrowed.
+  const library = await threadCommand({
+    starts: '',
+    definitions: `(func (export "test:parts/printer@0.1.0#print")
+      (param $to i32) (param $text i32) (param $length i32) (result i32)
+      (call $sleep (i64.const 1))
+      (call $write-and-flush (local.get $to) (local.get $text) (local.get $length) (i32.const 0))
+      (call $drop-output-stream (local.get $to))
+      (i32.const 0))`,
+    body: '',
+  });
+  // The third thread changes the text of the queued call, and gives its handle's number to a timer.
+  const client = await threadCommand({
+    imports: `(import "test:parts/printer@0.1.0" "print"
+      (func $lend (param i32 i32 i32) (result i32)))`,
+    starts: '$work $reuse',
+    definitions: `(data (i32.const 201) "ab")
+      (func $work (param $handle i32)
+        (drop (call $lend (local.get $handle) (i32.add (i32.const 200) (local.get $handle)) (i32.const 1)))
+        (call $finish))
+      (func $reuse (param $handle i32)
+        (i32.store8 (i32.const 202) (i32.const 0x3f))
+        (call $drop-output-stream (local.get $handle))
+        (if (i32.ne (call $timer (i64.const 0)) (local.get $handle)) (then (unreachable)))
+        (call $finish))`,
+    body: `
+      (call $start (i32.const 1) (call $get-stdout))
+      (call $start (i32.const 1) (call $get-stdout))
+      (call $start (i32.const 2) (i32.const 2))
+      (drop (call $suspend))`,
+  });
+  const printer = ['test:parts/printer'];
+  const clientWorld = { ...command, imports: [...command.imports, ...printer] };
+  const parts = [
+    { name: 'library', component: await makeComponent(library, { ...command, exports: printer }) },
+    {
+      name: 'client',
+      component: await makeComponent(client, clientWorld),
+      from: { 'test:parts/printer': 'library' },
+    },
+  ];
+  const { stdout, outcome } = await runGuest(await compose(parts, 'client'));
+  assert.deepEqual([stdout, outcome], ['ab', { kind: 'exit', status: 0 }]);
+});
+
 test('a destructor that waits runs on the stack of the thread that drops', async () => {
   const types = 'wasi:filesystem/types@0.2.0';
   const module = await threadCommand({

@@ -67,7 +67,8 @@ export class ClosedFiles {
     const { begin, end } = lower;
     const after = (status: number | bigint): number => {
       // A kernel with threads expects no switch at a close, and has preemption points.
-      const writing = status === DONE && !guest.hasThreads && this.#writeBackWithinBudget();
+      const mayWait = !guest.hasThreads && guest.suspensions.canSuspend;
+      const writing = status === DONE && mayWait && this.#writeBackWithinBudget();
       return writing ? guest.waitFor(writing, this) : Number(status);
     };
     return {

@@ -9,6 +9,7 @@ import { testHost } from '../../host/testing/hosts.ts';
 import { createCli } from '../cli.ts';
 import type { InputSource, OutputSink } from '../standard-streams.ts';
 import { createClocks } from '../clocks.ts';
+import type { ClosedFiles } from '../filesystem/closed-files.ts';
 import type { Outside } from '../outside.ts';
 import { loadProgram, type AdaptedProgram } from '../program.ts';
 import { createRandom } from '../random.ts';
@@ -26,6 +27,7 @@ export interface GuestOptions {
   readonly stdout?: OutputSink;
   readonly clocks?: ClocksInterfaces;
   readonly filesystem?: FilesystemInterfaces;
+  readonly closedFiles?: ClosedFiles;
   readonly sockets?: SocketsInterfaces;
   /** Signals, a console and questions; `clocks` must then be left out. */
   readonly outside?: Outside;
@@ -79,10 +81,11 @@ export async function runGuest(
     ...options.filesystem,
     ...options.sockets,
   };
-  const { trace, outside } = options;
+  const { trace, outside, closedFiles } = options;
   const outcome = await runCommand(testHost, await loadProgram(testHost, program), world, {
     trace,
     outside,
+    closedFiles,
   });
   return { stdout: stdout.text(), stderr: stderr.text(), stdoutBytes: stdout.bytes(), outcome };
 }
