@@ -92,23 +92,27 @@ read_makefiles() {
   return $status
 }
 
-# compiler_names_mean MAKEFILE… : prints what a call of gcc or the like is for in their build.
-#   target      They never use $(CC) or $(CXX), and name a compiler or leave compiling to a script.
-#   generators  They name one only for this machine.
-#   unknown     They use both, or leave compiling to makefiles that were not read.
-compiler_names_mean() {
-  local all text is_whole=yes names=yes
-  local calls_make='[({]MAKE[)}]|[[:blank:]@](c?make|ninja)([[:blank:]]|$)'
-  read_makefiles "$@" || is_whole=no
-  text=$(grep -viE '^[^=]*(host|build_|_build|native)[[:alnum:]_]*[[:blank:]]*[:?+]?=' <<<"$all" || true)
-  grep -vE '^[[:blank:]]*(CC|CXX|LD)[[:blank:]]*[:?]?=' <<<"$text" |
-    grep -E "[=[:blank:]@]$compiler_name([[:blank:]]|\$)" >/dev/null || names=no
-  if [[ $is_whole == yes && -n $all ]] && ! grep -qE '\$[({](CC|CXX|(COMPILE|LINK)\.[[:alpha:]]+)[)}]' <<<"$text" &&
-    { [ $names = yes ] || ! grep -qE "$calls_make|=[[:blank:]]*$compiler_name" <<<"$all"; }; then
-    echo target
-  elif [[ $is_whole,$names == yes,no ]] && ! grep -qE "$calls_make" <<<"$all"; then
-    echo generators
-  else
-    echo unknown
-  fi
+readonly calls_make='[({]MAKE[)}]|[[:blank:]@](c?make|ninja)([[:blank:]]|$)'
+
+# names_compiler TEXT : whether a makefile names one, other than in a variable that make's command line overrides.
+names_compiler() {
+  grep -vE '^[[:blank:]]*(CC|CXX|LD)[[:blank:]]*[:?]?=' <<<"$1" |
+    grep -E "[=[:blank:]@]$compiler_name([[:blank:]]|\$)" >/dev/null
+}
+
+# has_own_compiler MAKEFILE… : whether they never use $(CC) or $(CXX). They then name a compiler, or leave
+# compiling to a script, unless they leave it to other makefiles. Existing builds depend on either answer.
+has_own_compiler() {
+  local all text
+  all=$(cat -- "$@" 2>/dev/null | sed 's/#.*//' || true)
+  text=$(grep -viE 'host|build_|_build|native' <<<"$all" || true)
+  if [ -z "$all" ] || grep -qE '\$[({](CC|CXX)[)}]|^-?include ' <<<"$text"; then return 1; fi
+  ! grep -qE "$calls_make|=[[:blank:]]*$compiler_name" <<<"$all" || names_compiler "$text"
+}
+
+# names_only_for_generators MAKEFILE… : whether their build names a compiler only in variables for this machine.
+names_only_for_generators() {
+  local all
+  read_makefiles "$@" && ! grep -qE "$calls_make" <<<"$all" &&
+    ! names_compiler "$(grep -viE '^[^=]*(host|build_|_build|native)[[:alnum:]_]*[[:blank:]]*[:?+]?=' <<<"$all" || true)"
 }
