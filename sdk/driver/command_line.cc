@@ -213,7 +213,6 @@ class Parser {
         }
       } else {
         result_.action = partial_ ? Action::kPartialLink : Action::kLink;
-        RefuseGcov();
       }
     }
     return std::move(result_);
@@ -226,15 +225,6 @@ class Parser {
     if (result_.action == Action::kRefuse) return;
     result_.action = Action::kRefuse;
     result_.refusal = std::move(refusal);
-  }
-
-  // Only a link lacks something, which is gcov's library.
-  void RefuseGcov() {
-    if (has_profile_arcs_) gcov_option_ = "-fprofile-arcs";
-    if (gcov_option_.empty()) return;
-    Refuse(gcov_option_ +
-           " needs gcov, which is not supported; compile and link with "
-           "-fprofile-instr-generate -fcoverage-mapping instead");
   }
 
   // The value of an option that is the next argument; clang complains when there is none.
@@ -500,11 +490,10 @@ class Parser {
     if (argument == "-nostdlib++") result_.cpp_library = false;
     if (argument == "-fvectorize" || argument == "-ftree-vectorize")
       result_.vectorizes_loops = true;
-    if (argument == "-fno-vectorize" || argument == "-fno-tree-vectorize")
+    if (argument == "-fno-vectorize" || argument == "-fno-tree-vectorize" ||
+        argument == "-fno-tree-loop-vectorize") {
       result_.vectorizes_loops = false;
-    if (argument == "--coverage" || argument == "-coverage") gcov_option_ = argument;
-    if (argument == "-fprofile-arcs" || argument == "-fno-profile-arcs")
-      has_profile_arcs_ = argument == "-fprofile-arcs";
+    }
     if (argument.starts_with("-g")) result_.debug_information = argument != "-g0";
     if (argument.starts_with("-x")) SetLanguage(argument.substr(2));
   }
@@ -515,10 +504,7 @@ class Parser {
   std::string language_;
   // An option that makes the linker tell about itself.
   std::string question_;
-  // An option that makes clang link gcov's library.
-  std::string gcov_option_;
   CommandLine result_;
-  bool has_profile_arcs_ = false;
   bool has_cpp_source_ = false;
   bool wants_concepts_ = false;
   bool print_target_ = false;

@@ -133,17 +133,6 @@ TEST(ParseCommandLine, LeavesSharedObjectsToTheLinkStep) {
   EXPECT_EQ(Parse({"-dynamiclib", "x.o"}).action, Action::kRefuse);
 }
 
-TEST(CommandLine, NamesTheWorkingCoverageOptionsWhenGcovIsLinked) {
-  for (const std::string option : {"--coverage", "-coverage", "-fprofile-arcs"}) {
-    const CommandLine link = Parse({option, "x.o"});
-    EXPECT_EQ(link.action, Action::kRefuse);
-    EXPECT_TRUE(link.refusal.starts_with(option));
-    EXPECT_NE(link.refusal.find("-fprofile-instr-generate -fcoverage-mapping"), std::string::npos);
-    EXPECT_EQ(Parse({option, "-c", "x.c"}).action, Action::kCompile);
-  }
-  EXPECT_EQ(Parse({"-fprofile-arcs", "-fno-profile-arcs", "x.o"}).action, Action::kLink);
-}
-
 TEST(ParseCommandLine, DropsTuningOptionsOfGcc) {
   EXPECT_EQ(Parse({"-march=native", "-fcf-protection=full", "x.o", "-fipa-pta"}).arguments,
             Arguments({"x.o"}));

@@ -17,6 +17,7 @@
 #include "ir_text.h"
 #include "label_addresses.h"
 #include "large_functions.h"
+#include "named_sections.h"
 #include "sanitizers.h"
 #include "setjmp_accesses.h"
 #include "setjmp_cleanups.h"
@@ -245,7 +246,7 @@ CompileResult CompileInSteps(CompileJob job, const PassSwitches& switches,
     std::string& module = unit.module();
     module = WithSyscallTypes(std::move(module), front_end, directory, run);
     if (counts_regions) module = WithCountersForFlags(module);
-    module = WithNumberedLabels(std::move(module));
+    module = WithSectionEntriesKept(WithNumberedLabels(std::move(module)));
     module = WithRepairedFrontEnd(WithOperandsInRegisters(std::move(module)), job);
     if (FindSanitizers(job.options).address) module = WithSanitizerEdits(module, job);
     if (may_be_large && MayBeHugeScanner(ReadFile(job.input).value_or("")))

@@ -7,6 +7,7 @@
 //                 assembly_operands.h   constants for inline assembly
 //                 label_addresses.h     addresses of labels without a computed goto
 //                 common_symbols.h      -fcommon
+//                 named_sections.h      tables that the linker collects
 //                 thread_local_calls.h  thread_local variables in handlers
 //                 wrapping_indexes.h    loops that the vectorizer gets wrong
 //                 coroutines.h, forced_inlining.h, sanitizers.h, large_functions.h

@@ -226,7 +226,7 @@ class Driver {
       if (!MakeTemporary()) return Fail("cannot make a temporary directory");
       std::vector<Job> jobs;
       const int status = ListJobs(std::move(clang), jobs);
-      return status != 0 ? status : RunJobs(jobs);
+      return status != 0 ? status : RunJobs(std::move(jobs));
     }
     if (!added_warnings_.empty()) return Started(clang[0], RunFrontEnd(clang));
     clang = Shorten(std::move(clang));
@@ -270,7 +270,8 @@ class Driver {
   }
 
   // Like clang, this goes on after a failure, with the jobs that do not depend on it.
-  int RunJobs(const std::vector<Job>& jobs) {
+  int RunJobs(std::vector<Job> jobs) {
+    PrepareForOwnNames(jobs, temporary_, PlainRunner());
     std::set<std::string> missing;
     int result = 0;
     for (const Job& job : jobs) {
@@ -303,7 +304,7 @@ class Driver {
     if (status != 0 || jobs.empty()) return status;
     Job linker = std::move(jobs.back());
     jobs.pop_back();
-    status = RunJobs(jobs);
+    status = RunJobs(std::move(jobs));
     if (status != 0) return status;
     return LinkModule(ExpandResponseFiles({linker.begin() + 1, linker.end()}, ReadFile));
   }
@@ -471,6 +472,10 @@ class Driver {
   // Runs the linker with the arguments that clang has for it.
   int LinkModule(std::vector<std::string> arguments) {
     const Processes processes = TakeLinkStepArgument(arguments);
+    // --coverage adds gcov's library, which only instrumented objects need.
+    std::erase_if(arguments, [](const std::string& path) {
+      return path.contains("/libclang_rt.profile") && !IsFile(path);
+    });
     const auto has = [&](const char* option) { return std::ranges::count(arguments, option) > 0; };
     strips_names_ = links_program_ && (has("-s") || has("--strip-all") || has("-strip-all")) &&
                     !has("--keep-section=name");
@@ -505,7 +510,13 @@ class Driver {
     }
     const std::string text = ReadFile(messages).value_or("");
     PrintError(status == 0 ? WithoutWarningsAboutMain(text) : text);
-    if (status == 0) problem = shared.Finish();
+    if (status == 0) {
+      problem = shared.Finish();
+    } else if (text.contains("undefined symbol: llvm_gc")) {
+      problem =
+          "code that is compiled with --coverage or -fprofile-arcs needs gcov, which is not "
+          "supported; compile and link with -fprofile-instr-generate -fcoverage-mapping instead";
+    }
     return problem.empty() ? Started(configuration_.linker, status) : Fail(problem);
   }
 

@@ -511,3 +511,38 @@ test('a program runs that was linked with --no-gc-sections', async (t) => {
   await runOk(drivers.cc, ['-Wl,--no-gc-sections', 'x.c', '-o', 'x.wasm'], { cwd });
   assert.deepEqual((await runProgram(join(cwd, 'x.wasm'))).outcome, { kind: 'exit', status: 7 });
 });
+
+test('--coverage fails only if code is compiled with it, and names the options that work', async (t) => {
+  const cwd = temporaryDirectory(t);
+  writeFileSync(join(cwd, 'x.c'), hello);
+  await runOk(drivers.cc, ['-c', 'x.c'], { cwd });
+  for (const option of ['--coverage', '-fprofile-arcs']) {
+    await runOk(drivers.cc, [option, 'x.o'], { cwd });
+    assert.equal((await runProgram(join(cwd, 'a.out'))).stdout, 'hello\n');
+    const { status, stderr } = await run(drivers.cc, [option, 'x.c'], { cwd });
+    assert.equal(status, 1);
+    assert.match(stderr, /needs gcov.* -fprofile-instr-generate -fcoverage-mapping/);
+  }
+});
+
+for (const flags of ['-O0', '-O2', '-O2 -flto', '-O2 -flto=thin']) {
+  test(`a table in a named section has the entries that no code names (${flags})`, async (t) => {
+    const cwd = temporaryDirectory(t);
+    const entry = '__attribute__((section("table")))';
+    const files = {
+      'one.c': `${entry} int one = 1;`,
+      'two.c': `${entry} int two = 2, four = 4;
+        __attribute__((used, section("other"))) static int eight = 8;
+        char text[] = ", section ";`,
+      'main.c': `extern int __start_table[], __stop_table[], __start_other[];
+        int main(void) {
+          int sum = *__start_other;
+          for (int *each = __start_table; each != __stop_table; each++) sum += *each;
+          return sum;
+        }`,
+    };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(cwd, name), text);
+    await runOk(drivers.cc, [...flags.split(' '), ...Object.keys(files)], { cwd });
+    assert.deepEqual((await runProgram(join(cwd, 'a.out'))).outcome, { kind: 'exit', status: 15 });
+  });
+}

@@ -174,3 +174,51 @@ test('a program may have its own versions of the small names of glibc', async (t
     }
   }
 });
+
+const common = '#include <limits.h>\n#include <math.h>\n#include <stdlib.h>\n';
+const ownVariable =
+  'static int on_exit = 3, nextup = 4;\nint main(void) { return on_exit + nextup; }\n';
+const ownMacroName =
+  'static int on_exit = 3, INT_WIDTH = 4;\nint main(void) { return on_exit + INT_WIDTH; }\n';
+
+for (const [name, source, ...commands] of [
+  [
+    'a precompiled header',
+    ownMacroName,
+    '-xc++-header common.h -o common.h.gch',
+    '-include common.h x.cc',
+  ],
+  [
+    "CMake's precompiled header",
+    ownMacroName,
+    '-Xclang -include -Xclang common.h -xc++-header empty -o x.pch',
+    '-Xclang -include-pch -Xclang x.pch -Xclang -include -Xclang common.h x.cc',
+  ],
+  ['cached headers', common + ownMacroName, '--cache-headers x.cc'],
+  ['-save-temps', common + ownMacroName, '-save-temps x.cc'],
+  ['-E', common + ownVariable, '-E x.cc -o x.ii', 'x.ii'],
+] as const) {
+  test(`a program's own versions of the small names compile with ${name}`, async (t) => {
+    const cwd = directoryWith(t, { 'common.h': common, 'x.cc': source, empty: '' });
+    for (const command of commands)
+      assert.equal(
+        (await runOk(drivers.cxx, [...strict, ...command.split(' ')], { cwd })).stderr,
+        '',
+      );
+    assert.deepEqual((await runProgram(join(cwd, 'a.out'))).outcome, { kind: 'exit', status: 7 });
+  });
+}
+
+test("a C++ program's own function is the same in files with and without the header", async (t) => {
+  const definition = 'double nextup(double x) { return x + 6; }\n';
+  const use = 'double nextup(double);\nint main() { return nextup(1); }\n';
+  for (const files of [
+    { 'own.cc': common + definition, 'main.cc': use },
+    { 'own.cc': definition, 'main.cc': common + use },
+    { 'own.cc': `extern "C" ${definition}`, 'main.cc': `${common}extern "C" ${use}` },
+  ]) {
+    const cwd = directoryWith(t, files);
+    await runOk(drivers.cxx, [...strict, ...Object.keys(files)], { cwd });
+    assert.deepEqual((await runProgram(join(cwd, 'a.out'))).outcome, { kind: 'exit', status: 7 });
+  }
+});

@@ -24,6 +24,8 @@ for (const [flags, hasVectors] of [
   ['-O2 -ftree-vectorize -msimd128 -DEXPECTS_MACRO', true],
   ['-O2 -DPRAGMA', true],
   ['-fvectorize -fno-tree-vectorize -O2', false],
+  ['-ftree-vectorize -fno-tree-loop-vectorize -O2', false],
+  ['-O2 -ftree-loop-vectorize', false],
   ['-mno-simd128 -O2 -fvectorize', false],
   ['-fsimulation -O2 -fvectorize', false],
   ['-fsanitize=address -O2 -fvectorize', false],

@@ -26,5 +26,11 @@
 #ifndef M_ARENA_MAX
 #define M_ARENA_MAX (-8)
 #endif
+#ifdef __cplusplus
+inline namespace __backtab {
+#endif
 int mallopt(int, int);
+#ifdef __cplusplus
+}
+#endif
 #endif

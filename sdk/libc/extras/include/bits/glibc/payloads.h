@@ -1,4 +1,7 @@
 #ifndef BACKTAB_OWN_PAYLOADS
+#ifdef __cplusplus
+inline namespace __backtab {
+#endif
 double getpayload(const double *);
 float getpayloadf(const float *);
 long double getpayloadl(const long double *);
@@ -8,4 +11,7 @@ int setpayloadl(long double *, long double);
 int setpayloadsig(double *, double);
 int setpayloadsigf(float *, float);
 int setpayloadsigl(long double *, long double);
+#ifdef __cplusplus
+}
+#endif
 #endif
