@@ -56,6 +56,7 @@ export class Threads {
   /** The turn of the event loop that yielding threads wait for. */
   #turn: Promise<null> | undefined;
   #names = new ThreadNames({});
+  #onend: ((thread: number) => void) | undefined;
   #newStack: ((stack: number, thread: number) => Promise<unknown>) | undefined;
 
   /** @param calls - the calls to other components, which set stacks aside, too */
@@ -122,6 +123,11 @@ export class Threads {
   /** What the running thread trapped with before it was started again. */
   get caught(): unknown {
     return this.#caught.get(this.current);
+  }
+
+  /** Reports the end of each thread, before its number is used again. */
+  watchEnds(watcher: (thread: number) => void): void {
+    this.#onend = watcher;
   }
 
   /** Makes the running thread's next trap start it again, on a new stack. */
@@ -316,6 +322,7 @@ export class Threads {
       // The error refers to the instances on its stack.
       this.#caught.delete(thread);
       this.#catching.delete(thread);
+      this.#onend?.(thread);
     }
     this.#sleepOne();
     if (this.#spare.length >= SPARE_STACKS || this.#guest.suspensions.isEnded) {

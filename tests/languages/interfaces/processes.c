@@ -153,6 +153,29 @@ static void Abandoning(void) {
   Note("parent ends");
 }
 
+static volatile pid_t borrower;
+
+static void *KillBorrower(void *unused) {
+  Echo("is held");
+  kill(borrower, SIGKILL);
+  return unused;
+}
+
+// The child's address space outlives it.
+static void AbandoningAfterVfork(void) {
+  pthread_t killer;
+  CHECK(pthread_create(&killer, NULL, KillBorrower, NULL) == 0);
+  // NOLINTBEGIN(clang-analyzer-unix.Vfork,clang-analyzer-security.insecureAPI.vfork)
+  const pid_t child = vfork();
+  if (child == 0) borrower = getpid(), page_hold_labels("late", 4, (uint32_t[3]){0}), _exit(0);
+  // NOLINTEND(clang-analyzer-unix.Vfork,clang-analyzer-security.insecureAPI.vfork)
+  CHECK(Wait(child) == SIGKILL);
+  pthread_join(killer, NULL);
+  Note("release");
+  Echo("the answer has arrived");
+  Note("parent ends");
+}
+
 static volatile sig_atomic_t child_of_handler = -1;
 
 static void ForkInHandler(int number) {
@@ -237,6 +260,7 @@ int main(int count, char **arguments) {
   if (strcmp(what, "block") == 0) Blocking();
   if (strcmp(what, "kill") == 0) Killing();
   if (strcmp(what, "abandon") == 0) Abandoning();
+  if (strcmp(what, "abandon after vfork") == 0) AbandoningAfterVfork();
   if (strcmp(what, "signal") == 0) Signaling(strtoul(arguments[2], NULL, 10));
   if (strcmp(what, "resources") == 0) Resources();
   if (strcmp(what, "execute") == 0) Execute(arguments[2]);

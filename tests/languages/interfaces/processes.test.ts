@@ -94,8 +94,10 @@ test('a signal ends a process that waits for an import, and frees its resources'
 });
 
 test('the objects in a result for a killed process are disposed of', async (t) => {
-  const { status, events } = await run(t, { args: ['abandon'] });
-  assert.deepEqual([status, events], [0, ['release', 'disposed of late', 'parent ends']]);
+  for (const what of ['abandon', 'abandon after vfork']) {
+    const { status, events } = await run(t, { args: [what] });
+    assert.deepEqual([status, events], [0, ['release', 'disposed of late', 'parent ends']], what);
+  }
 });
 
 for (const size of ['10', '4000000']) {

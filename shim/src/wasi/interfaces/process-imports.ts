@@ -105,7 +105,7 @@ export class ProcessImports {
   readonly #page: ProcessPage;
   /** By address space. */
   readonly #handles = new Map<number, ProcessHandles>();
-  /** The calls whose results are not stored yet, with their address spaces. */
+  /** The calls whose results are not stored yet, with their threads. */
   readonly #calls = new Map<Call, number>();
   /** All instances share the module of an import. */
   readonly #modules = new Map<OwnImport, WebAssembly.Module>();
@@ -118,13 +118,16 @@ export class ProcessImports {
     kernel.watchAddressSpaces((space, parent) => {
       this.#handles.get(space)?.dropAll();
       this.#handles.delete(space);
+      const inherited = this.#handles.get(parent)?.fork();
+      if (inherited !== undefined) this.#handles.set(space, inherited);
+    });
+    // An address space can outlive the caller, as after vfork.
+    kernel.watchThreads((thread) => {
       for (const [call, caller] of this.#calls) {
-        if (caller !== space) continue;
+        if (caller !== thread) continue;
         this.#calls.delete(call);
         void call.abandon(this.#drop);
       }
-      const inherited = this.#handles.get(parent)?.fork();
-      if (inherited !== undefined) this.#handles.set(space, inherited);
     });
   }
 
@@ -176,7 +179,7 @@ export class ProcessImports {
       // cast: a record's value is the list of its fields.
       const values = liftPassed(side(), record, args, MAX_FLAT_PARAMS) as Value[];
       const call = new Call(post(values), type.result);
-      this.#calls.set(call, kernel.addressSpace());
+      this.#calls.set(call, kernel.thread());
       return call;
     };
     const plan = (call: Call): void => {

@@ -108,6 +108,8 @@ export class ProcessHost {
     if (ownImports === undefined || page === undefined || guest === undefined) return;
     const imports = page.serveProcesses(ownImports, {
       ...exportsForImports(kernel),
+      thread: () => this.#thread(),
+      watchThreads: (watcher) => this.#run.threads()?.watchEnds(watcher),
       handleOf: (pollable) => handleOf(guest, pollable),
       noteTrapCause: (cause) => this.#trapCauses.set(this.#thread(), cause),
     });

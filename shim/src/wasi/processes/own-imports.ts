@@ -25,6 +25,10 @@ export interface ImportKernel {
   addressSpace(): number;
   /** Reports each copy of an address space with its parent, and each end of one with the parent 0. */
   watchAddressSpaces(watcher: (space: number, parent: number) => void): void;
+  /** The number of the calling thread. */
+  thread(): number;
+  /** Reports the end of each thread. */
+  watchThreads(watcher: (thread: number) => void): void;
   /** Must follow each store to the calling process's memory. */
   noteWrite(address: number, size: number): void;
   /** Gives the kernel a handle. */
@@ -51,7 +55,7 @@ export function ownImportsOf(
 /** The part of an {@link ImportKernel} that a kernel exports. */
 export function exportsForImports(
   kernel: WebAssembly.Exports,
-): Omit<ImportKernel, 'handleOf' | 'noteTrapCause'> {
+): Pick<ImportKernel, 'addressSpace' | 'watchAddressSpaces' | 'noteWrite'> {
   // cast: every kernel that comes with such a program has these.
   const exports = kernel as unknown as {
     'backtab:address-space': ImportKernel['addressSpace'];
