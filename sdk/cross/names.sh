@@ -100,19 +100,36 @@ names_compiler() {
     grep -E "[=[:blank:]@]$compiler_name([[:blank:]]|\$)" >/dev/null
 }
 
-# has_own_compiler MAKEFILE… : whether they never use $(CC) or $(CXX). They then name a compiler, or leave
-# compiling to a script, unless they leave it to other makefiles. Existing builds depend on either answer.
+# has_own_compiler ALL TEXT : whether makefiles that never use $(CC) name a compiler or leave compiling to a script.
+# TEXT is the part of ALL that is not about this machine.
 has_own_compiler() {
+  [ -n "$1" ] && { ! grep -qE "$calls_make|=[[:blank:]]*$compiler_name" <<<"$1" || names_compiler "$2"; }
+}
+
+# seems_self_contained MAKEFILE… : the same question, without includes and without any line that mentions this machine.
+# Builds for 0.4.0 depend on this looser rule, such as one whose only $(CC) links into $(BUILD_DIR).
+seems_self_contained() {
   local all text
   all=$(cat -- "$@" 2>/dev/null | sed 's/#.*//' || true)
   text=$(grep -viE 'host|build_|_build|native' <<<"$all" || true)
-  if [ -z "$all" ] || grep -qE '\$[({](CC|CXX)[)}]|^-?include ' <<<"$text"; then return 1; fi
-  ! grep -qE "$calls_make|=[[:blank:]]*$compiler_name" <<<"$all" || names_compiler "$text"
+  ! grep -qE '\$[({](CC|CXX)[)}]|^-?include ' <<<"$text" && has_own_compiler "$all" "$text"
 }
 
-# names_only_for_generators MAKEFILE… : whether their build names a compiler only in variables for this machine.
-names_only_for_generators() {
-  local all
-  read_makefiles "$@" && ! grep -qE "$calls_make" <<<"$all" &&
-    ! names_compiler "$(grep -viE '^[^=]*(host|build_|_build|native)[[:alnum:]_]*[[:blank:]]*[:?+]?=' <<<"$all" || true)"
+# compiler_names_mean MAKEFILE… : prints what a call of gcc or the like is for in their build.
+#   target      They never use $(CC) or $(CXX), and name a compiler or leave compiling to a script.
+#   generators  They name one only for this machine.
+#   unknown     They use both, or leave compiling to makefiles that were not read.
+compiler_names_mean() {
+  local all text
+  local uses_cc='\$[({](CC|CXX|(COMPILE|LINK)\.[[:alpha:]]+)[)}]'
+  if seems_self_contained "$@"; then echo target && return; fi
+  if ! read_makefiles "$@"; then echo unknown && return; fi
+  text=$(grep -viE '^[^=]*(host|build_|_build|native)[[:alnum:]_]*[[:blank:]]*[:?+]?=' <<<"$all" || true)
+  if ! grep -qE "$uses_cc" <<<"$text" && has_own_compiler "$all" "$text"; then
+    echo target
+  elif ! names_compiler "$text" && ! grep -qE "$calls_make" <<<"$all"; then
+    echo generators
+  else
+    echo unknown
+  fi
 }

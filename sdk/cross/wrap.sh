@@ -126,22 +126,18 @@ is_configured() {
   return 1
 }
 
-# ask_of_makefiles QUESTION : calls a function of names.sh with those that find_makefiles has found.
-ask_of_makefiles() { (export LC_ALL=C && cd "$directory" && "$1" "${makefiles[@]}") </dev/null 2>/dev/null; }
-
 wrap_make() {
   local directory makefiles
   need_program make make
   find_makefiles "$@"
   redirect_linkers
   if is_configured; then exec make "$@"; fi
-  if ask_of_makefiles has_own_compiler; then
-    redirect_compilers
+  case $({ export LC_ALL=C && cd "$directory" && compiler_names_mean "${makefiles[@]}"; } </dev/null 2>/dev/null) in
+    generators) ;;
     # Without the ability to run programs, the names are not redirected.
-    export BACKTAB_NOTES_NATIVE=1
-  elif ! ask_of_makefiles names_only_for_generators; then
-    export BACKTAB_NOTES_NATIVE=1
-  fi
+    target) redirect_compilers && export BACKTAB_NOTES_NATIVE=1 ;;
+    *) export BACKTAB_NOTES_NATIVE=1 ;;
+  esac
   # Makefiles often assign these, which overrides the environment but not the command line.
   LD=$CC exec make "CC=$CC" "CXX=$CXX" "PREFIX=$prefix" "prefix=$prefix" "$@"
 }
