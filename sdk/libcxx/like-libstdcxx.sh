@@ -65,6 +65,13 @@ basic_filebuf::seekoff(-1, ios_base::cur) != pos_type(-1)) this->sbumpc();${newl
   "$(body close)s/if \\(sync\\(\\)/& \\&\\& !(__cm_ \\& ios_base::in)/" \
   's/^    if \(__mode & ios_base::ate\) \{/if ((__mode \& ios_base::app) \&\& !(__mode \& ios_base::in)) __fseek(__file_, 0, SEEK_END); &/'
 
+# An unbuffered or reopened file buffer holds its input in the object, and a move must copy it. The
+# source of a move needs a buffer, because it can be opened again.
+move='/::basic_filebuf\(basic_filebuf&& /,/^}/'
+edit "$include/fstream" \
+  "${move}s/__extbuf_ += __extbuf_min_;/& std::memmove(__extbuf_, __rhs.__extbuf_, sizeof(__extbuf_min_));/" \
+  "${move}s/^}/__rhs.basic_filebuf::setbuf(nullptr, 0); }/"
+
 # String streams.
 extend "$include/sstream" sstream \
   's/^  int_type underflow\(\) override;/& friend struct __borrowed_array;\

@@ -68,6 +68,35 @@ void WriteFiles() {
   Print("tellp when appending", Open("abc", std::ios::app).tellp());
 }
 
+template <class Char>
+std::string Rest(std::basic_istream<Char>& stream) {
+  std::string text;
+  for (Char each; stream.get(each);) text += static_cast<char>(each);
+  return text;
+}
+
+template <class Char>
+void MoveFiles() {
+  std::ofstream("file") << "abcdefghijklmnopqrstuvwxyz";
+  std::basic_ifstream<Char> first, second, buffered("file");
+  for (auto* unbuffered : {&first, &second}) {
+    unbuffered->rdbuf()->pubsetbuf(nullptr, 0);
+    unbuffered->open("file");
+  }
+  first.ignore(2).peek();
+  second.ignore(11).peek();
+  auto moved = std::move(first);
+  moved.swap(second);
+  buffered.ignore(4);
+  second.swap(buffered);
+  Print("moved and swapped", Rest(moved), Rest(second), Rest(buffered));
+
+  first.open("file");  // NOLINT(bugprone-use-after-move)
+  first.ignore(1);
+  auto reopened = std::move(first);
+  Print("opened after a move", Rest(reopened));
+}
+
 void ReadDirectory() {
   std::ifstream lines("."), numbers("."), bytes(".");
   int number = 0;
@@ -131,6 +160,8 @@ void SeekInput() {
 int main() {
   ReadFiles();
   WriteFiles();
+  MoveFiles<char>();
+  MoveFiles<wchar_t>();
   ReadDirectory();
   ReadPipe();
   UseStrings();
