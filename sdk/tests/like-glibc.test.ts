@@ -85,3 +85,8 @@ test('isinf gives the sign in C with -fglibc-behavior', async () => {
   const stdin = '#include <math.h>\n_Static_assert(isinf(-INFINITY) == -1, "");\n';
   await runOk(drivers.cc, ['-fglibc-behavior', '-fsyntax-only', '-xc', '-'], { stdin });
 });
+
+test('math_errhandling promises neither errno nor exception flags', async () => {
+  const stdin = '#include <math.h>\n_Static_assert(math_errhandling == 0, "");\n';
+  await runOk(drivers.cc, ['-fsyntax-only', '-xc', '-'], { stdin });
+});

@@ -4,6 +4,10 @@
 #ifndef BACKTAB_MATH_H
 #define BACKTAB_MATH_H
 
+/* musl does not set errno, and WebAssembly has no exception flags. */
+#undef math_errhandling
+#define math_errhandling 0
+
 #ifdef __BACKTAB_USE_C23
 #ifdef __cplusplus
 extern "C" {
