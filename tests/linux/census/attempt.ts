@@ -20,6 +20,12 @@ const prefix = join(work, 'prefix');
 /** Only a build or a test that hangs takes as long. */
 const timeoutMs = 30 * 60_000;
 
+/** The sources are Debian's, and newer compilers refuse some, so Debian's come first natively. */
+export const paths: Record<Way, string> = {
+  native: '/usr/bin:/bin:/usr/local/bin',
+  backtab: `${dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin`,
+};
+
 export const sourceOf = (name: string): ReturnType<typeof download> =>
   download({ name, release: 'trixie' });
 
@@ -45,7 +51,9 @@ export async function attempt(way: Way, name: string): Promise<Outcome> {
   mkdirSync(join(home, 'tmp'));
   await handOver(home);
   const env = {
-    PATH: `${dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin`,
+    PATH: paths[way],
+    // Without this, CMake 4 refuses the projects that ask for an older one.
+    CMAKE_POLICY_VERSION_MINIMUM: '3.5',
     LC_ALL: 'C.UTF-8',
     HOME: home,
     TMPDIR: join(home, 'tmp'),

@@ -14,7 +14,7 @@ import { requireNamespaces } from '../../support/requirements.ts';
 import { runOk } from '../../support/sdk.ts';
 import { complain } from '../common/exceptions.ts';
 import { limiter } from '../common/limiter.ts';
-import { addPorts, attempt, commands, logOf, sourceOf, type Way } from './attempt.ts';
+import { addPorts, attempt, commands, logOf, paths, sourceOf, type Way } from './attempt.ts';
 import { failing, packages, ports, table } from './list.ts';
 import type { Outcome } from './outcome.ts';
 
@@ -25,7 +25,7 @@ class FailsNatively extends Error {}
 
 /** Returns how many tests pass natively. The store remembers that, as backtab has no part in it. */
 async function countNatively(name: string): Promise<number> {
-  const { stdout: compiler } = await runOk('g++', ['--version']);
+  const { stdout: compiler } = await runOk('g++', ['--version'], { env: { PATH: paths.native } });
   const key = digest((await sourceOf(name)).sha256, readFileSync(commands, 'utf8'), compiler);
   const entry = await openStore().entry('census', key, async (draft) => {
     const outcome = await attempt('native', name);

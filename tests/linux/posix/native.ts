@@ -44,6 +44,10 @@ async function judge(test: string, program: string): Promise<string> {
   const built = await compiling(() =>
     run('gcc', [...compilerArguments(test), '-pthread', '-lrt', '-lm', '-o', program]),
   );
+  // Such a test would no longer count, only because a compiler has become stricter.
+  if (/error: .*\[-W/.test(built.stderr)) {
+    throw new Error(`Turn this error off in tests/linux/posix/suite.ts:\n${built.stderr}`);
+  }
   if (built.status !== 0) return 'does not build on Linux';
   const { stdout: imports } = await runOk('nm', ['--undefined-only', program]);
   const excluded = exclusions.find(({ functions }) => functions.test(imports));
