@@ -17,7 +17,6 @@ test('by default, patterns and words keep the results that were usable', async (
     'IFS 0 <a:b> <c>',
     'closers 0 <end>',
     'quotes 0 1..4',
-    'unset group 0 0..1',
     'long 1 -1..-1',
     'backslash 0 0 0',
     'groups 1',

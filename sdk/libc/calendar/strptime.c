@@ -149,7 +149,7 @@ static bool ReadField(Reader *reader, char letter) {
     case 'g': return ReadNumber(reader, &number, 0, 99, 2);
     case 'G': return ReadYear(reader, &number, __glibc_behavior ? 7 : 4);
     case 'H': case 'k':
-      reader->has_hour_of_12 = false;
+      reader->has_hour_of_12 = reader->has_half_of_day = false;
       return ReadNumber(reader, &time->tm_hour, 0, 23, 2);
     case 'I': case 'l': return reader->has_hour_of_12 = ReadNumber(reader, &time->tm_hour, 1, 12, 2);
     case 'j':

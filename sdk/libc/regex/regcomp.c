@@ -1,13 +1,11 @@
 // Parses basic and extended regular expressions with GNU's extensions, without recursion.
 #include <ctype.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "../behavior/behavior.h"
 #include "compiler.h"
-
-// glibc's RE_DUP_MAX.
-enum { kMaxCount = 0x7fff };
 
 static bool IsExtended(const struct Compiler *compiler) {
   return compiler->program->flags & REG_EXTENDED;
@@ -57,9 +55,9 @@ static int ParseHexEscape(struct Compiler *compiler) {
 
 static int EmitReference(struct Compiler *compiler, int group) {
   if (!(compiler->complete >> group & 1)) {
-    if (__glibc_behavior) return REG_ESUBREG;
-    // musl takes this for a digit. In a basic expression, the group only has to exist.
-    if (IsExtended(compiler)) return EmitLiteral(compiler, '0' + group);
+    if (__glibc_behavior || !IsExtended(compiler)) return REG_ESUBREG;
+    // musl takes this for a digit.
+    return EmitLiteral(compiler, '0' + group);
   }
   if (group > compiler->program->max_reference) compiler->program->max_reference = group;
   return Emit(compiler, kReference, group, 0);
@@ -115,11 +113,11 @@ static int ParseAtom(struct Compiler *compiler, bool starts_branch) {
   return EmitLiteral(compiler, code);
 }
 
-// Returns -1 without digits, and more than kMaxCount for any number that is too large.
+// Returns -1 without digits, and more than RE_DUP_MAX for any number that is too large.
 static int ParseCount(struct Compiler *compiler) {
   int count = -1;
   for (; isdigit(*compiler->next); ++compiler->next) {
-    if (count <= kMaxCount) count = (count < 0 ? 0 : count * 10) + *compiler->next - '0';
+    if (count <= RE_DUP_MAX) count = (count < 0 ? 0 : count * 10) + *compiler->next - '0';
   }
   return count;
 }
@@ -139,17 +137,14 @@ static int ParseBounds(struct Compiler *compiler, int *min, int *max) {
     return REG_EBRACE;
   }
   if (*min < 0 || (*max >= 0 && *max < *min)) return REG_BADBR;
-  return *min > kMaxCount || *max > kMaxCount ? REG_ESIZE : 0;
+  return *min > RE_DUP_MAX || *max > RE_DUP_MAX ? REG_ESIZE : 0;
 }
 
 // Applies the operators that follow to the code from `start` on.
 static int ParseRepetitions(struct Compiler *compiler, int start) {
   const struct Instruction *atom = &compiler->program->code[start];
-  // glibc never repeats an anchor. musl does, except in a basic `^*`.
-  if (atom->operation == kAnchor &&
-      (__glibc_behavior ||
-       (!IsExtended(compiler) && atom->value == kLineStart && *compiler->next == '*')))
-    return 0;
+  // glibc never repeats an anchor. In an extended expression it fails, and musl does not.
+  if (atom->operation == kAnchor && (__glibc_behavior || !IsExtended(compiler))) return 0;
   for (bool is_first = true;; is_first = false) {
     const bool is_allowed = is_first || IsExtended(compiler) || !__glibc_behavior;
     int min = 0, max = -1, error = 0;
@@ -232,6 +227,15 @@ static int OpenGroup(struct Compiler *compiler) {
   return BeginAlternatives(compiler);
 }
 
+// For musl, concatenation associates to the left: in `(a|ab)(c|bcd)(d*)`, the first two groups
+// together are as long as possible. So the branch up to here becomes a subexpression.
+static int EncloseBranch(struct Compiler *compiler) {
+  struct Program *program = compiler->program;
+  for (int pc = compiler->frames[compiler->depth].branch; pc < program->size; ++pc)
+    ++program->code[pc].depth;
+  return Emit(compiler, kEnd, 0, 0);
+}
+
 static int CloseGroup(struct Compiler *compiler) {
   if (compiler->depth == 0) return REG_EPAREN;
   EndAlternatives(compiler);
@@ -240,7 +244,10 @@ static int CloseGroup(struct Compiler *compiler) {
   compiler->program->code[open].other = compiler->group_count;
   if (frame->group <= 9) compiler->complete |= 1U << frame->group;
   if (Emit(compiler, kClose, frame->group, 0)) return REG_ESPACE;
-  return ParseRepetitions(compiler, open);
+  const int error = ParseRepetitions(compiler, open);
+  if (error || __glibc_behavior) return error;
+  // At either end of the pattern, that would change nothing.
+  return open == 0 || *compiler->next == '\0' ? 0 : EncloseBranch(compiler);
 }
 
 static int Parse(struct Compiler *compiler) {
@@ -260,7 +267,6 @@ static int Parse(struct Compiler *compiler) {
   }
   if (error) return error;
   if (compiler->depth > 0) return REG_EPAREN;
-  if (compiler->program->max_reference > compiler->group_count) return REG_ESUBREG;
   EndAlternatives(compiler);
   return __regex_finish(compiler);
 }

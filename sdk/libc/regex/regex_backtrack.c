@@ -92,8 +92,7 @@ static bool WasTried(struct Matcher *matcher, const struct Path *path) {
 }
 
 static bool ConsumeReference(const struct Matcher *matcher, struct Path *path, regmatch_t group) {
-  // For musl, which has references only in basic expressions, an unset group is empty.
-  if (group.rm_eo < 0) return !__glibc_behavior && !(matcher->program->flags & REG_EXTENDED);
+  if (group.rm_eo < 0) return false;
   for (regoff_t source = group.rm_so; source < group.rm_eo;) {
     const struct Character wanted = CharacterAt(matcher->subject, source);
     const struct Character found = CharacterAt(matcher->subject, path->position);
@@ -181,18 +180,6 @@ static int Follow(struct Matcher *matcher, struct Path *path) {
   }
 }
 
-// Whether a later path replaces the best one. Among matches of equal length, glibc takes the first.
-// POSIX takes the one in which the first group that differs is longer.
-static bool IsBetter(const struct Path *path, int count, const regmatch_t *best) {
-  if (path->position != best[0].rm_eo) return path->position > best[0].rm_eo;
-  for (int i = 1; i < count && !__glibc_behavior; ++i) {
-    const regmatch_t group = path->groups[i - 1];
-    if (group.rm_so != best[i].rm_so) return false;
-    if (group.rm_eo != best[i].rm_eo) return group.rm_eo > best[i].rm_eo;
-  }
-  return false;
-}
-
 static int MatchAt(struct Matcher *matcher, struct Path *path, regoff_t start, int count,
                    regmatch_t *groups) {
   *path = (struct Path){.position = start, .guard = -1};
@@ -200,11 +187,12 @@ static int MatchAt(struct Matcher *matcher, struct Path *path, regoff_t start, i
   for (int result = REG_NOMATCH;;) {
     const int status = Follow(matcher, path);
     if (status == REG_ESPACE || (status == 0 && count == 0)) return status;
-    if (status == 0 && (result != 0 || IsBetter(path, count, groups))) {
+    // Among matches of equal length, the first stays.
+    if (status == 0 && (result != 0 || path->position > groups[0].rm_eo)) {
       result = 0;
       groups[0] = (regmatch_t){start, path->position};
       memcpy(groups + 1, path->groups, (count - 1) * sizeof *groups);
-      if ((__glibc_behavior || count == 1) && IsEnd(matcher->subject, path->position)) return 0;
+      if (IsEnd(matcher->subject, path->position)) return 0;
     }
     if (matcher->stack_size == 0) return result;
     Pop(matcher, path);
@@ -216,10 +204,7 @@ int __regex_backtrack(const struct Program *program, const struct Subject *subje
   struct Matcher matcher = {.program = program, .subject = subject};
   matcher.group_count = count > program->max_reference ? count - 1 : program->max_reference;
   matcher.path_size = sizeof(struct Path) + matcher.group_count * sizeof *groups;
-  // In POSIX's order, a path that differs in any group may be better than an earlier one.
-  matcher.key_size = __glibc_behavior
-                         ? sizeof(struct Path) + program->max_reference * sizeof *groups
-                         : matcher.path_size;
+  matcher.key_size = sizeof(struct Path) + program->max_reference * sizeof *groups;
   struct Path *path = malloc(matcher.path_size);
   if (!path) return REG_ESPACE;
   int status;

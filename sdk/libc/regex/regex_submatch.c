@@ -2,8 +2,8 @@
 //
 // The NFA runs backward from the end of the match, and keeps for each instruction the best path
 // from there to the end. Paths then meet only at branches, where the choice is local. glibc takes
-// the preferred branch whenever it leads to the end. POSIX first maximizes the enclosing
-// subexpressions, the outermost first.
+// the preferred branch whenever it leads to the end. By default, the enclosing subexpressions are
+// maximized first, from the outermost on.
 #include <stdlib.h>
 #include <string.h>
 

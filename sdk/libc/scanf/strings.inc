@@ -114,7 +114,8 @@ static Outcome ReadString(Field *field, const Set *set, Destination *to) {
     AdvanceBy(field, count);
   }
   if (field->room == room) return kMismatch;
-  if (set->letter == 'c') return field->room == 0 || __glibc_behavior ? kDone : kMismatch;
+  if (set->letter == 'c')
+    return field->room == 0 || is_wide || __glibc_behavior ? kDone : kMismatch;
   return Append(field, to, L"", is_wide ? sizeof(wchar_t) : 1) ? kDone : kFailure;
 }
 

@@ -44,7 +44,6 @@ int main(void) {
   Expand("closers", "${U+$(echo a # it's\n)} ${U+$(echo ${U:-)} a#b \"${U:-'}\")} end", 0);
 
   Search("quotes", "\\`a\\'", "x`a'");
-  Search("unset group", "\\(x\\)\\?b\\1", "b");
   // In quadratic time, this would take hours.
   static char text[1000000];
   memset(text, 'a', sizeof text - 1);

@@ -8,6 +8,12 @@
 #include <bits/glibc/widths.h>
 #endif
 
+/* The largest bound that regcomp takes. musl defines this only with a feature-test macro. */
+#ifdef RE_DUP_MAX
+#undef RE_DUP_MAX
+#define RE_DUP_MAX (0x7fff)
+#endif
+
 #ifndef PIPE_BUF
 #define PIPE_BUF 4096
 #endif

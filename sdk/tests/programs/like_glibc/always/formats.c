@@ -1,3 +1,4 @@
+#include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -39,6 +40,13 @@ static void ShowTime(const char *text, const char *format) {
   printf("%s %ld '%s'\n", shown, time.tm_gmtoff, rest ? rest : "no match");
 }
 
+static void ScanFewerCharactersThanBytes(void) {
+  setlocale(LC_ALL, "C.UTF-8");
+  wchar_t text[2] = {0};
+  const int count = sscanf("é", "%2lc", text);
+  printf("%d %d\n", count, (int)text[0]);
+}
+
 int main(void) {
   ScanNumbers();
   UseWideStringsWithoutLocale();
@@ -49,7 +57,9 @@ int main(void) {
   ShowTime("2023 100", "%Y %j");
   ShowTime("2023 10 7", "%Y %U %u");
   ShowTime("PM 3 Mar  5 24", "%p %l %b %e %y");
+  ShowTime("PM 3", "%p %H");
   ShowTime("1/2/2003 930", "%-m/%-d/%Y %H%M");
   // NOLINTNEXTLINE(bugprone-unsafe-functions)
   printf("%s", asctime(&(struct tm){.tm_year = 20000, .tm_wday = 9}));
+  ScanFewerCharactersThanBytes();
 }

@@ -6,17 +6,16 @@ int main(void) {
                                   "(a)|\\1", "^*",  "\\b+", "[a-c--@]", "["};
   for (size_t i = 0; i < sizeof extended / sizeof *extended; ++i)
     Report(kExtended, extended[i], "1\t\nAdDtnx41");
-  const char *const basic[] = {"a**", "a*\\{2\\}", "a\\b*", "^\\+", "\\(a\\1\\)"};
+  const char *const basic[] = {"a**", "a*\\{2\\}"};
   for (size_t i = 0; i < sizeof basic / sizeof *basic; ++i) Report(kBasic, basic[i], "+aa*");
   const char *const anchored[] = {"\\`a", "a\\'", "\\`b"};
   for (size_t i = 0; i < sizeof anchored / sizeof *anchored; ++i)
     Report(kExtended | REG_NEWLINE, anchored[i], "a\nb\na");
-  Report(kBasic, "\\(x\\)\\?b\\1", "b");
   Report(kExtended | REG_NEWLINE, "\\W", "a\n");
   Report(kExtended | REG_ICASE, "[A-z]", "_");
   Report(kExtended | REG_ICASE, "[Z-a]", "_");
 
-  Report(kExtended, "(a|ab)(c|bcd)(d*)", "abcd");
+  Report(kExtended, "(a|ab)(b*)", "ab");
   Report(kExtended, "((a)|b)*", "ab");
   Report(kExtended, "(a+){0,2}", "aa");
   Report(kExtended, "(|a)(a*)", "aa");
