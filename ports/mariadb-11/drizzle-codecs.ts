@@ -1,5 +1,5 @@
 /** Drizzle 1 leaves the conversion of values to each driver. */
-import { exportOf } from '../shared/client/drizzle.ts';
+import { codecFunctionOf } from '../shared/client/drizzle.ts';
 
 /** The value of a binary column that Drizzle declares as a string. */
 export const textOf = (value: string | Uint8Array): string =>
@@ -23,7 +23,5 @@ export function codecsOf(core: object): unknown {
   const codecs = conversions.flatMap(([normalize, types]) =>
     types.split(' ').map((type) => [type, { normalize }] as const),
   );
-  // cast: version 1 exports it.
-  const refine = exportOf(core, 'refineGenericMySqlCodecs') as (codecs: object) => unknown;
-  return refine(Object.fromEntries(codecs));
+  return codecFunctionOf(core, 'refineGenericMySqlCodecs')(Object.fromEntries(codecs));
 }

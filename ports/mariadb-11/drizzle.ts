@@ -105,7 +105,7 @@ class Session extends MySqlRemoteSession<Schema, TablesRelationalConfig> {
       const header = { affectedRows: rowCount, insertId, changedRows };
       return { rows: [fields.length > 0 ? rows : header, fields] };
     };
-    super(run, settings.dialect, settings.tables, settings.options);
+    super(run, settings.dialect, ...settings.tables, settings.options);
     this.target = target;
     this.settings = settings;
   }
@@ -132,7 +132,7 @@ class Session extends MySqlRemoteSession<Schema, TablesRelationalConfig> {
     return await begin(({ query }) => {
       // cast: Drizzle declares a session without a schema, and the proxy driver its own class.
       const session = sessionOn(query, this.settings) as never;
-      return work(new Transaction(dialect, session, tables, 0, MODE) as never);
+      return work(new Transaction(dialect, session, ...tables, 0, MODE) as never);
     }, config);
   }
 }
@@ -150,7 +150,7 @@ function sessionOn(query: Query, settings: Settings<core.MySqlDialect>): Session
 
 function databaseOn(session: Session, { dialect, tables }: Settings<core.MySqlDialect>) {
   // cast: as above.
-  return new (version1 ?? core.MySqlDatabase)(dialect, session as never, tables, MODE);
+  return new (version1 ?? core.MySqlDatabase)(dialect, session as never, ...tables, MODE);
 }
 
 /** Version 0 decodes its binary columns as text with `Buffer`, which a page lacks, and takes other bytes for bits. */

@@ -1,5 +1,5 @@
 /** Drizzle 1 leaves the conversion of values to each driver. */
-import { exportOf } from '../shared/client/drizzle.ts';
+import { codecFunctionOf, exportOf } from '../shared/client/drizzle.ts';
 
 /** The part of a codec that reads the server's text inside JSON. */
 interface Codec {
@@ -7,18 +7,16 @@ interface Codec {
   readonly normalizeArrayInJson?: unknown;
 }
 
-type Convert = (value: never) => unknown;
-
 /**
  * The client leaves as text what JSON does, so Drizzle's conversions for JSON fit its rows too.
  *
  * @param core - The module `drizzle-orm/pg-core`.
  */
 export function codecsOf(core: object): unknown {
-  // cast: version 1 exports these.
+  const refine = codecFunctionOf(core, 'refineGenericPgCodecs');
+  // cast: version 1 exports it with that function.
   const generic = exportOf(core, 'genericPgCodecs') as Record<string, Codec>;
-  const call = (name: string, ...args: unknown[]): unknown =>
-    Reflect.apply(exportOf(core, name) as Convert, undefined, args);
+  const call = (name: string, ...args: unknown[]): unknown => codecFunctionOf(core, name)(...args);
   const own: Record<string, object> = {};
   for (const [type, { normalizeInJson, normalizeArrayInJson }] of Object.entries(generic)) {
     own[type] = { normalize: normalizeInJson, normalizeArray: normalizeArrayInJson };
@@ -36,7 +34,7 @@ export function codecsOf(core: object): unknown {
     normalizeParamArray: call('arrayCompatNormalizeInput', toJson, true),
   };
   const text = { normalize: String, normalizeArray: call('arrayCompatNormalize', String) };
-  return call('refineGenericPgCodecs', {
+  return refine({
     ...own,
     bytea: {},
     'bigint:string': text,

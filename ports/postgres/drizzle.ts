@@ -108,7 +108,7 @@ class Session extends PgRemoteSession<Schema, TablesRelationalConfig> {
       // cast: the caller gets this member as it is.
       return method === 'all' || wantsRows ? result : { rows: result as never };
     };
-    super(run, settings.dialect, settings.tables, settings.options);
+    super(run, settings.dialect, ...settings.tables, settings.options);
     this.target = target;
     this.wantsRows = wantsRows;
     this.settings = settings;
@@ -143,7 +143,7 @@ class Session extends PgRemoteSession<Schema, TablesRelationalConfig> {
       const transaction = new Transaction(
         dialect,
         sessionOn(query, this.settings) as never,
-        tables,
+        ...tables,
       );
       if (hasModes(config)) await transaction.setTransaction(config);
       // cast: the proxy driver declares its own class.
@@ -162,7 +162,7 @@ function sessionOn(query: Query, settings: Settings<core.PgDialect>): Session {
 
 function databaseOn(session: Session, { dialect, tables }: Settings<core.PgDialect>): object {
   // cast: as above.
-  return new (version1 ?? core.PgDatabase)(dialect, session as never, tables);
+  return new (version1 ?? core.PgDatabase)(dialect, session as never, ...tables);
 }
 
 /**

@@ -7,8 +7,11 @@ import { loadPackage, valuesOf } from './testing.ts';
 
 const { start } = await loadPackage();
 const all = await installOrms('mariadb-11');
-// This release compares names, but has the classes of version 0.
-const [early] = await installOrms('mariadb-11', [['drizzle-orm@1.0.0-rc.3', 'kysely@0.29.10']]);
+// These releases compare names, but have the classes of version 0. The first takes both relations and a schema.
+const earlyOnes = await installOrms('mariadb-11', [
+  ['drizzle-orm@1.0.0-rc.1', 'kysely@0.29.10'],
+  ['drizzle-orm@1.0.0-rc.3', 'kysely@0.29.10'],
+]);
 const server = await start({ database: 'app' });
 after(() => server.stop());
 const reset = () => server.query('DROP DATABASE app; CREATE DATABASE app; USE app', []);
@@ -37,14 +40,16 @@ for (const orms of all) {
   testMigrate('mariadb-11', server, orms);
 }
 
-test('an early Drizzle 1 upgrades the table of Drizzle 0, and applies an earlier migration', async (t) => {
-  const warnings = linesOf(t, 'warn');
-  const [CREATE, INSERT] = ['CREATE TABLE `notes` (n int)', 'INSERT INTO notes VALUES'];
-  // cast: as above.
-  await all[0]?.migrate(server as never, [CREATE, [`${INSERT} (5)`, 5]]);
-  await early?.migrate(server as never, [CREATE, [`${INSERT} (3)`, 3], [`${INSERT} (5)`, 5]]);
-  assert.deepEqual(
-    [await valuesOf(server, 'SELECT n FROM notes ORDER BY n'), warnings],
-    ['3 5', []],
-  );
-});
+for (const early of earlyOnes) {
+  test(`${early.versions[0]} upgrades the table of Drizzle 0, and applies an earlier migration`, async (t) => {
+    const warnings = linesOf(t, 'warn');
+    const [CREATE, INSERT] = ['CREATE TABLE `notes` (n int)', 'INSERT INTO notes VALUES'];
+    // cast: as above.
+    await all[0]?.migrate(server as never, [CREATE, [`${INSERT} (5)`, 5]]);
+    await early.migrate(server as never, [CREATE, [`${INSERT} (3)`, 3], [`${INSERT} (5)`, 5]]);
+    assert.deepEqual(
+      [await valuesOf(server, 'SELECT n FROM notes ORDER BY n'), warnings],
+      ['3 5', []],
+    );
+  });
+}

@@ -10,13 +10,23 @@ export type Schema = Record<string, unknown>;
 /** The arguments of Drizzle's sessions. */
 export interface Settings<Dialect> {
   readonly dialect: Dialect;
-  /** The schema in version 0, and the relations in version 1. */
-  readonly tables: never;
+  /** The schema in version 0, and the relations in version 1. Its early releases take both. */
+  readonly tables: readonly [never];
   readonly options: { logger?: Logger } & Pick<DrizzleConfig, 'cache'>;
 }
 
 /** Returns an export that only one version has. */
 export const exportOf = (module: object, name: string): unknown => Reflect.get(module, name);
+
+/** Returns a function of version 1 that a driver needs for its conversions. */
+export function codecFunctionOf(core: object, name: string): (...args: unknown[]) => unknown {
+  const found = exportOf(core, name);
+  if (typeof found !== 'function')
+    throw new Error(
+      `this prerelease of Drizzle 1 does not export ${name}; install drizzle-orm 1.0.0-rc.5 or later`,
+    );
+  return (...args): unknown => Reflect.apply(found, undefined, args);
+}
 
 /**
  * Lets Drizzle read its own options.
@@ -35,9 +45,11 @@ export function settingsOf<Dialect>(
   const { session } = proxy(undefined as never, config as never) as {
     session: { dialect: Dialect; logger: Logger; schema?: object; relations?: object };
   };
-  const { dialect, logger, schema, relations = schema } = session;
-  // cast: its type depends on the version.
-  return { dialect, tables: relations as never, options: { ...config, logger } };
+  const { dialect, logger } = session;
+  const names = (['relations', 'schema'] as const).filter((name) => name in session);
+  // cast: their number and types depend on the version.
+  const tables = names.map((name) => session[name]) as never;
+  return { dialect, tables, options: { ...config, logger } };
 }
 
 /** The members that a driver adds to its database. */
