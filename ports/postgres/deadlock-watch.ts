@@ -1,5 +1,5 @@
 import { coded, codeOf } from '../shared/client/errors.ts';
-import { every } from '../shared/client/timers.ts';
+import { every, now } from '../shared/client/timers.ts';
 import { QUERY_CANCELED, type PostgresConnection } from './connection.ts';
 
 const PATIENCE_MS = 5000;
@@ -38,7 +38,7 @@ export class DeadlockWatch {
 
   /** Follows a call of `server.query`. */
   async query<T>(result: Promise<T>): Promise<T> {
-    this.#running = { sinceMs: performance.now() };
+    this.#running = { sinceMs: now() };
     try {
       return await result;
     } catch (error) {
@@ -53,7 +53,7 @@ export class DeadlockWatch {
   transaction<T>(pid: number, result: Promise<T>): Promise<T> {
     const cancel = every(1000, () => {
       const running = this.#running;
-      if (running === undefined || performance.now() - running.sinceMs < PATIENCE_MS) return;
+      if (running === undefined || now() - running.sinceMs < PATIENCE_MS) return;
       running.reason = Promise.resolve(running.reason)
         .then(
           (earlier) =>

@@ -1,4 +1,4 @@
-import { every } from './timers.ts';
+import { every, now } from './timers.ts';
 import type { Wire } from './wire.ts';
 
 const PATIENCE_MS = 5000;
@@ -9,14 +9,14 @@ const PATIENCE_MS = 5000;
  * the transaction, so nothing fails.
  */
 export class StallWatch {
-  /** Since when each connection has been idle in a transaction, by `performance.now()`. */
+  /** Since when each connection has been idle in a transaction, by `now()`. */
   readonly #idle = new Map<Wire, number>();
   readonly #waits = new Set<{ readonly sinceMs: number }>();
   #stop: (() => void) | undefined;
 
   /** Follows a statement, or a request for a pool's connection. */
   async follow<T>(result: Promise<T>): Promise<T> {
-    const wait = { sinceMs: performance.now() };
+    const wait = { sinceMs: now() };
     this.#waits.add(wait);
     try {
       return await result;
@@ -30,12 +30,12 @@ export class StallWatch {
       this.#idle.delete(wire);
       return;
     }
-    this.#idle.set(wire, performance.now());
+    this.#idle.set(wire, now());
     this.#stop ??= every(PATIENCE_MS / 10, () => this.#check());
   }
 
   #check(): void {
-    const limitMs = performance.now() - PATIENCE_MS;
+    const limitMs = now() - PATIENCE_MS;
     for (const wire of this.#idle.keys()) if (!wire.isOpen) this.#idle.delete(wire);
     const stalled = [...this.#idle].filter(([, sinceMs]) => sinceMs <= limitMs);
     if (stalled.length > 0 && [...this.#waits].some(({ sinceMs }) => sinceMs <= limitMs)) {

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { sleep } from 'backtab/server';
+import { watchingLocks } from '../client/lock-watch.ts';
+import { every } from '../client/timers.ts';
+
+const fakes: Record<string, (t: TestContext) => void> = {
+  "node:test's": (t) => t.mock.timers.enable(),
+  "Sinon's"(t) {
+    const clock = { _setInterval: setInterval, _clearInterval: clearInterval };
+    const fake = Object.assign(() => undefined, { clock });
+    Object.assign(globalThis, { setInterval: fake, clearInterval: fake });
+    t.after(() =>
+      Object.assign(globalThis, {
+        setInterval: clock._setInterval,
+        clearInterval: clock._clearInterval,
+      }),
+    );
+  },
+};
+
+for (const [name, install] of Object.entries(fakes)) {
+  test(`an interval repeats and ends under ${name} fake timers`, async (t) => {
+    install(t);
+    let ticks = 0;
+    const stop = every(1, () => {
+      if (++ticks === 3) stop();
+    });
+    for (let waits = 0; waits < 100 && ticks < 3; waits++) await sleep(20);
+    await sleep(20);
+    assert.equal(ticks, 3);
+  });
+}
+
+test('migrate warns of a lock under fake timers', async (t) => {
+  t.mock.timers.enable();
+  const { mock } = t.mock.method(console, 'warn', () => undefined);
+  await watchingLocks(
+    { pool: () => Promise.resolve({ end: () => Promise.resolve() }) },
+    () => Promise.resolve('a lock'),
+    () => sleep(5200),
+  );
+  assert.deepEqual(mock.calls[0]?.arguments, ['backtab: migrate is waiting for a lock']);
+});
