@@ -1,7 +1,10 @@
 /** Trees of the user's files: given as contents, or as a directory of this machine. */
+import type { Stats } from 'node:fs';
 import { HeldFiles, readKeepingLocks } from '../common/held-files.ts';
+import { leavesOut } from '../common/special-files.ts';
 import { xxh32 } from '../disk/commit/checksum.ts';
 import type { Reader } from '../json.ts';
+import { warnOnce } from '../warn-once.ts';
 import { isUrl, locate, nameOf } from './locations.ts';
 import type { Files } from './options.ts';
 import { files } from './read-options.ts';
@@ -75,9 +78,11 @@ function directoryTree(url: URL): Tree {
   }
   const tree: Tree = new Map();
   const held = new HeldFiles();
-  for (const [name, { path, isFile }] of walk(nameOf(url))) {
+  for (const [name, { path, status }] of walk(nameOf(url))) {
     if (name.endsWith('/')) tree.set(name, entryOf(''));
-    else if (isFile) tree.set(name, entryOf(readKeepingLocks(path, held)));
+    else if (status === undefined) warnOnce(`"${path}" is a broken link, so it is left out`);
+    else if (!leavesOut(path, status, warnOnce))
+      tree.set(name, entryOf(readKeepingLocks(path, held)));
   }
   return tree;
 }
@@ -96,18 +101,18 @@ function* walk(
   folder: string,
   prefix = '',
   above: readonly string[] = [],
-): Generator<[string, { path: string; isFile: boolean }]> {
+): Generator<[string, { path: string; status?: Stats | undefined }]> {
   // Not an import, which bundlers for pages would try to resolve.
   const fs = process.getBuiltinModule('node:fs');
   const names = fs.readdirSync(folder).sort();
   const real = fs.realpathSync(folder);
   // A link may lead back up. A virtual environment has this machine's interpreter.
   if (above.includes(real) || (prefix !== '' && names.includes('pyvenv.cfg'))) return;
-  if (names.length === 0 && prefix !== '') yield [prefix, { path: folder, isFile: false }];
+  if (names.length === 0 && prefix !== '') yield [prefix, { path: folder }];
   for (const name of names.filter((each) => !UNWANTED.has(each))) {
     const path = `${folder}/${name}`;
     const status = fs.statSync(path, { throwIfNoEntry: false });
     if (status?.isDirectory()) yield* walk(path, `${prefix}${name}/`, [...above, real]);
-    else yield [prefix + name, { path, isFile: status?.isFile() ?? false }];
+    else yield [prefix + name, { path, status }];
   }
 }
