@@ -3,6 +3,7 @@
  * garbage by itself, so the node's memories and disks would stay resident.
  */
 import type { Clock } from '../host/clock.ts';
+import { applyPressure } from '../memory-pressure.ts';
 
 /** The time before each attempt, in ms. Nodes in quick succession share one collection. */
 const PAUSE_MS = 100;
@@ -61,7 +62,7 @@ export class Collector {
     if (!isQuick) this.#stopWaitingFor(token);
     this.#clock.after(isQuick ? QUICK_PAUSE_MS : PAUSE_MS, () => {
       if (!this.#remaining.has(token)) return;
-      if (left > 0 && applyPressure()) {
+      if (left > 0 && applyPressure(PRESSURE_BYTES) !== undefined) {
         this.#attempt(token, left - 1);
         return;
       }
@@ -75,14 +76,5 @@ export class Collector {
     const { callbacks } = this.#awaited;
     this.#awaited = undefined;
     for (const callback of callbacks) callback();
-  }
-}
-
-/** Returns false if the browser refuses the allocation. */
-function applyPressure(): boolean {
-  try {
-    return new ArrayBuffer(PRESSURE_BYTES).byteLength > 0;
-  } catch {
-    return false;
   }
 }

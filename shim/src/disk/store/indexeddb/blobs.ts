@@ -5,6 +5,7 @@
  * in the browser's memory, and the file of a deleted record keeps its share of the quota. The collector sees
  * only a small object, so this module tells it more.
  */
+import { applyPressure } from '../../../memory-pressure.ts';
 
 /** Discarded bytes from which a removal starts a collection. */
 const EAGER_BYTES = 16 << 20;
@@ -54,7 +55,7 @@ export function discard(blob: Blob): void {
 
 /** The same for one that was written. An untouched buffer of its size shows its memory to the collector. */
 export function discardWritten(blob: Blob): void {
-  const buffer = allocate(blob.size);
+  const buffer = applyPressure(blob.size);
   if (buffer !== undefined) companions.set(blob, buffer);
 }
 
@@ -92,7 +93,7 @@ async function provoke(): Promise<void> {
   const awaited = [...holders.keys()];
   const collected = Promise.all(awaited).then(() => true);
   for (const [attempt, waitMs] of waitsMs.entries()) {
-    allocate(Math.min(MIN_PRESSURE_BYTES * 2 ** attempt, MAX_PRESSURE_BYTES));
+    applyPressure(Math.min(MIN_PRESSURE_BYTES * 2 ** attempt, MAX_PRESSURE_BYTES));
     // oxlint-disable-next-line no-restricted-globals -- The collector runs in real time.
     const timeout = new Promise<false>((resolve) => setTimeout(resolve, waitMs, false));
     if (await Promise.race([collected, timeout])) return;
@@ -117,14 +118,4 @@ function endGeneration(): void {
 function forget(holder: Promise<void>): void {
   heldBytes -= holders.get(holder) ?? 0;
   holders.delete(holder);
-}
-
-/** The collector counts a buffer although the system gives it no memory until it is touched. */
-function allocate(bytes: number): ArrayBuffer | undefined {
-  try {
-    return new ArrayBuffer(bytes);
-  } catch {
-    // An engine collects before it refuses memory.
-    return undefined;
-  }
 }
