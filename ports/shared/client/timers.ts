@@ -6,8 +6,12 @@ function unfaked<Value extends object>(name: string, found: Value): Value {
   return (found as { clock?: Record<string, Value> }).clock?.[`_${name}`] ?? found;
 }
 
-/** `performance.now()`, also under fake timers. */
-export const now = (): number => unfaked('performance', performance).now();
+/** `performance.now()`, also under fake timers. Sinon 16 also gives the original object a fake method. */
+export function now(): number {
+  const clock = unfaked('performance', performance);
+  // cast: in some runtimes, the method is not in the prototype.
+  return (Object.getPrototypeOf(clock) as Partial<Performance>).now?.call(clock) ?? clock.now();
+}
 
 /** Calls a function periodically, also under fake timers, without keeping Node.js running. Returns what ends that. */
 export function every(ms: number, tick: () => void): () => void {

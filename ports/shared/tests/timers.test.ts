@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { sleep } from 'backtab/server';
 import { watchingLocks } from '../client/lock-watch.ts';
-import { every } from '../client/timers.ts';
+import { every, now } from '../client/timers.ts';
 
 const fakes: Record<string, (t: TestContext) => void> = {
   "node:test's": (t) => t.mock.timers.enable(),
@@ -31,6 +31,13 @@ for (const [name, install] of Object.entries(fakes)) {
     assert.equal(ticks, 3);
   });
 }
+
+test('the time passes if a fake hides the method of the original performance', async (t) => {
+  t.mock.method(performance, 'now', () => 0);
+  const start = now();
+  await sleep(5);
+  assert.ok(now() > start);
+});
 
 test('migrate warns of a lock under fake timers', async (t) => {
   t.mock.timers.enable();

@@ -11,7 +11,11 @@ import { unfaked } from './unfaked.ts';
 // Taken once, so that fake timers do not stop a node, and because each lookup of `performance` in a
 // worker of Chromium is a call into the browser.
 const clock = unfaked('performance', performance);
-const loadedAt = clock.now();
+// Sinon 16 also gives the original object a fake method.
+// cast: in some runtimes, the method is not in the prototype.
+const monotonicNow =
+  (Object.getPrototypeOf(clock) as Partial<Performance>).now?.bind(clock) ?? (() => clock.now());
+const loadedAt = monotonicNow();
 const startTimer = unfaked('setTimeout', setTimeout);
 const stopTimer = unfaked('clearTimeout', clearTimeout);
 const immediately =
@@ -19,7 +23,7 @@ const immediately =
 const SystemDate = unfaked('Date', Date);
 // The mock of node:test does not lead to the original.
 const systemTime =
-  'isMock' in SystemDate ? () => Math.floor(clock.timeOrigin + clock.now()) : SystemDate.now;
+  'isMock' in SystemDate ? () => Math.floor(clock.timeOrigin + monotonicNow()) : SystemDate.now;
 
 /** The longest delay of a timer, in milliseconds: it is kept in 31 bits. */
 const LONGEST_TIMEOUT_MS = 2 ** 31 - 1;
@@ -80,7 +84,7 @@ export class RealHost implements Host {
 
   /** Sets a new host's monotonic clock back to where it is in a new worker. It is not zero, which Go refuses. */
   withOwnUptime(): this {
-    this.#zero = Math.floor(clock.now() - loadedAt);
+    this.#zero = Math.floor(monotonicNow() - loadedAt);
     return this;
   }
 
@@ -89,7 +93,7 @@ export class RealHost implements Host {
   }
 
   now(): number {
-    return clock.now() - this.#zero;
+    return monotonicNow() - this.#zero;
   }
 
   /** Steps of the clock can be seen only by waiting for one, so that is put off until asked for. */
@@ -208,8 +212,8 @@ export class RealHost implements Host {
 }
 
 function measureStep(): number {
-  const start = clock.now();
+  const start = monotonicNow();
   let end = start;
-  while (end === start) end = clock.now();
+  while (end === start) end = monotonicNow();
   return end - start;
 }
