@@ -95,7 +95,8 @@ export function testSiteSockets(pages: () => Pages): void {
     socketTest(
       "the page's last words and the code 1001 reach the server",
       async ({ page, url, server, openTab }) => {
-        const script = `${open(`'/?id=leaving'`)}.then(() => addEventListener('pagehide', () => socket.send('bye')))`;
+        // `goBack` may restore the page from the back/forward cache, with its listeners.
+        const script = `${open(`'/?id=leaving'`)}.then(() => addEventListener('pagehide', () => socket.send('bye'), { once: true }))`;
         await inFrame(page, script);
         await inFrame(page, `location.href = 'other'`);
         assert.equal(await server.ended('leaving'), 'bye 1001');
