@@ -43,7 +43,7 @@ interface Platform {
 const native: Platform = {
   name: 'natively',
   maxMemory: 64 * MiB,
-  largestRequest: 32 * MiB,
+  largestRequest: 64 * MiB,
   async prepare(cluster, args) {
     const ports = await freePorts(6);
     const peers = [1, 2, 3].map((id) => `${id}=127.0.0.1:${ports[id + 2]}`).join();
@@ -343,6 +343,14 @@ for (const platform of [native, webAssembly(256 * MiB)]) {
   });
 }
 
+test('a large value can be read in WebAssembly whose memory cannot grow', async (context) => {
+  const nodes = await Nodes.start(context, webAssembly(256 * MiB), [1, 2, 3]);
+  const size = 60_000_000;
+  await until(async () => (await nodes.field(0, 'raft_maxmemory')) > 0);
+  assert.equal(await nodes.ask(0, 'SETRANGE', 'large', size - 1, 'x'), size);
+  assert.equal(String(await nodes.watch(nodes.ask(1, 'GET', 'large'))).length, size);
+});
+
 for (const platform of [native, webAssembly(4096 * MiB)]) {
   test(`values that fit the limit can be written and read ${platform.name}`, async (context) => {
     const nodes = await Nodes.start(context, platform, [1, 2, 3]);
@@ -355,10 +363,13 @@ for (const platform of [native, webAssembly(4096 * MiB)]) {
     const reader = nodes.client(2);
     const replies = await Promise.all([reader.ask('DEL', 'nothing'), reader.ask('GET', 'whole')]);
     assert.ok(replies[1] === half + half);
-    assert.match(String(await reader.ask('MGET', 'whole', 'whole')), /reply is left out/);
+    const twice = await reader.ask('MGET', 'whole', 'whole');
+    assert.ok(Array.isArray(twice) && twice[1] === half + half);
+    const giant = await reader.ask('MGET', ...times(5, () => 'whole'));
+    assert.match(String(giant), /reply is left out/);
 
     assert.equal(await writer.ask('FLUSHALL'), 'OK');
-    const large = 'y'.repeat(platform.maxMemory * (15 / 32));
+    const large = 'y'.repeat(60 * MiB);
     const queued = [['MULTI'], ['SET', 'a', large], ['EXPIRE', 'a', 1000], ['EXEC']];
     const results = await Promise.all(queued.map((command) => reader.ask(...command)));
     assert.deepEqual(results.at(-1), ['OK', 1]);

@@ -206,16 +206,16 @@ TEST_F(Restoring, ADirectoryRefusesTheCommandsThatTheOldNodesRefused) {
   options_ = Node("", "old", 3);
   raft::MembershipChange removal;
   removal.steps = {{raft::MembershipChangeType::kRemove, NodeId(1)}};
-  // Node 1 has no room for the first value, and is removed before the second.
+  // Only node 1 has room for the values, and it is removed before the second.
   const std::string refused(1000, 'Z');
   const std::string accepted(1000, 'g');
   Check(Start()->Save(
       std::nullopt,
       {{Term(2), Index(9), raft::EntryType::kNormal,
-        raft::Bytes(redis::EncodeMemoryLimits({{1, 1}, {2, 0}, {3, 0}}))},
-       Append(2, 10, refused),
+        raft::Bytes(redis::EncodeMemoryLimits({{1, 0}, {2, 1}, {3, 1}}))},
+       Append(2, 10, accepted),
        {Term(2), Index(11), raft::EntryType::kMembershipChange, raft::EncodeChange(removal)},
-       Append(2, 12, accepted)},
+       Append(2, 12, refused)},
       nullptr));
   ASSERT_EQ(Prepare(Node("old")), "");
   EXPECT_EQ(Value(), "abcdef" + accepted);

@@ -13,8 +13,13 @@ constexpr uint64_t kInFlightShare = 16;
 
 }  // namespace
 
+bool Admission::StateEnforcesLimit() const {
+  const uint64_t limit = database_->memory_limit();
+  return limit != 0 && (max_memory_ == 0 || limit <= max_memory_);
+}
+
 uint64_t Admission::LimitFor(bool amplifies) const {
-  if (!HasTable()) return max_memory_;
+  if (!StateEnforcesLimit()) return max_memory_;
   return amplifies ? database_->memory_limit() : 0;
 }
 
@@ -56,7 +61,7 @@ Admission::Verdict Admission::Judge(const Write& write, uint64_t* growth) {
   if (*growth == 0 && !depends_on_state) return Verdict::kPropose;
   const uint64_t share = limit / kInFlightShare;
   if (in_flight_bytes_ > 0 && in_flight_bytes_ + *growth > share) return Verdict::kWait;
-  if (HasTable()) return Verdict::kPropose;
+  if (StateEnforcesLimit()) return Verdict::kPropose;
   const uint64_t used = database_->used_bytes();
   // Every node may admit a write as large as this one before it sees those of the others.
   const bool fits =
@@ -99,7 +104,7 @@ void Admission::Failed(uint64_t ticket, std::string_view error) {
 }
 
 bool Admission::WantsExpiredKeysFreed() const {
-  if (HasTable() || max_memory_ == 0 || HasWritesInFlight()) return false;
+  if (StateEnforcesLimit() || max_memory_ == 0 || HasWritesInFlight()) return false;
   return has_refused_ || database_->used_bytes() > max_memory_ / 2;
 }
 

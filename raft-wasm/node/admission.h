@@ -1,9 +1,9 @@
 // Admission: the way of this node's writes into the log, and what keeps them within max-memory
-// while the state has no table of memory limits: in a cluster with an earlier release, say.
+// unless the state does: a member may run an earlier release, say, or have a higher limit.
 //
-// Without a table, a write is proposed only if it fits together with those in flight. Otherwise it
-// waits for them, and then for a read barrier, so that no stale state causes its refusal. With a
-// table, the state refuses writes as it applies them. A new member clears the table, however, so
+// A write is then proposed only if it fits together with those in flight. Otherwise it waits for
+// them, and then for a read barrier, so that no stale state causes its refusal. A state that has
+// this node's limit refuses writes as it applies them. A new member clears its limit, however, so
 // writes that amplify are still proposed only a few at a time. Writes keep their order.
 #ifndef RAFT_WASM_NODE_ADMISSION_H_
 #define RAFT_WASM_NODE_ADMISSION_H_
@@ -64,7 +64,8 @@ class Admission {
   };
   enum class Verdict { kPropose, kWait, kRefuse };
 
-  bool HasTable() const { return !database_->memory_limits().empty(); }
+  // Whether the state refuses every write that would pass this node's limit.
+  bool StateEnforcesLimit() const;
   bool HasWritesInFlight() const { return !in_flight_.empty(); }
   // The limit that the write is checked against here; 0: none.
   uint64_t LimitFor(bool amplifies) const;

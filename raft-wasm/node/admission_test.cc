@@ -119,9 +119,23 @@ TEST_F(AdmissionTest, FailsTheWaitingWritesWithTheOneInFlight) {
   EXPECT_EQ(replies_[third], "+OK\r\n");
 }
 
+TEST_F(AdmissionTest, ALowerLimitRefusesOnlyTheWritesOfItsOwnNode) {
+  for (const uint64_t other : {2 * kLimit, uint64_t{0}}) {
+    Apply(Encode(kOrigin + 1, {"FLUSHALL"}));
+    Apply(redis::EncodeMemoryLimits({{1, kLimit}, {2, other}}));
+    Apply(Encode(kOrigin + 1, {"SET", "a", std::string(kLimit, 'x')}));
+    const uint64_t write = Submit({"SET", "b", "1"});
+    Drain();
+    EXPECT_TRUE(replies_[write].starts_with("OOM "));
+    EXPECT_GT(database_.used_bytes(), kLimit);
+  }
+}
+
 TEST_F(AdmissionTest, LeavesRefusalsToAStateWithATableWhichMayBeCleared) {
-  Apply(redis::EncodeMemoryLimits({{1, 2 * kLimit}}));
-  const uint64_t write = Submit({"SET", "template", std::string(kLimit, 'x')});
+  Apply(redis::EncodeMemoryLimits({{1, kLimit}}));
+  // Without a table, this write would have to leave room for those of the other nodes.
+  nodes_ = 3;
+  const uint64_t write = Submit({"SET", "template", std::string(kLimit * 9 / 20, 'x')});
   Drain();
   EXPECT_EQ(replies_[write], "+OK\r\n");
   for (int i = 0; i < 100; ++i) Submit({"COPY", "template", std::to_string(i)});

@@ -21,7 +21,7 @@ uint64_t Left(uint64_t limit, uint64_t used) { return limit - std::min(limit, us
 
 ClientLimits ClientLimits::For(uint64_t max_memory, bool is_tight) {
   const uint64_t memory = max_memory == 0 ? uint64_t{1} << 60 : max_memory;
-  const uint64_t request = std::max(memory / (is_tight ? 16 : 2), 8 * kMiB);
+  const uint64_t request = is_tight ? std::max(memory / 16, 8 * kMiB) : redis::kMaxEntryBytes;
   const uint64_t reply =
       is_tight ? std::max(memory / 8, 16 * kMiB) : std::max(memory / 2, 32 * kMiB);
   ClientLimits limits;

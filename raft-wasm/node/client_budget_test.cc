@@ -39,6 +39,10 @@ TEST(ClientLimits, KeepTheDocumentedSizesByDefault) {
   }
 }
 
+TEST(ClientLimits, ALowLimitKeepsTheLargestRequest) {
+  EXPECT_EQ(ClientLimits::For(64 * kMiB, false).request, 64 * kMiB);
+}
+
 TEST_F(ClientBudgetTest, KeepsRoomForClientsThatHoldLittle) {
   EXPECT_EQ(budget_.Room(first_), 24 * kMiB);
   Hold(&hog_, 24 * kMiB);

@@ -27,6 +27,11 @@ constexpr size_t kMostHashedKeys = 10'000;
 constexpr size_t kMostHashedMemory = 128 << 20;
 constexpr uint64_t kHashEvery = 1024;
 
+// When every node takes one of the largest requests at once, the leader holds about so many copies.
+constexpr size_t kRequestCopies = 10;
+// What a long reply leaves free of a heap that cannot grow.
+constexpr size_t kSpareBytes = 16 << 20;
+
 constexpr std::string_view kNotDone =
     "TRYAGAIN nothing was executed: no leader with a majority was reachable before the timeout";
 constexpr std::string_view kUnknown =
@@ -148,7 +153,6 @@ void Server::Tick(uint64_t ticks) {
   member_->Tick(ticks);
   // One at a time: clients cannot make progress while this node does not run.
   clients_->Tick();
-  LimitSizes();
   if (admission_.WantsExpiredKeysFreed()) FreeExpired();
   if (http_ != nullptr && ticks_ >= next_keep_alive_ticks_) {
     next_keep_alive_ticks_ = ticks_ + kKeepAliveMs / options_.tick_ms;
@@ -158,9 +162,7 @@ void Server::Tick(uint64_t ticks) {
 
 void Server::LimitSizes() {
   const bool is_tight = !has_large_heap_.value_or(!kHasSmallAddressSpace);
-  context_.max_entry_bytes =
-      std::min(ClientLimits::For(options_.max_memory, is_tight).request,
-               ClientLimits::For(database_.memory_limit(), is_tight).request);
+  context_.max_entry_bytes = ClientLimits::For(options_.max_memory, is_tight).request;
   context_.max_single_reply_bytes =
       ClientLimits::For(options_.max_memory, kHasSmallAddressSpace).reply;
   database_.set_max_reply_bytes(context_.max_single_reply_bytes);
@@ -172,8 +174,7 @@ bool Server::HasLargeHeap() {
   const ClientLimits tight = ClientLimits::For(options_.max_memory, true);
   if (wide.request == tight.request && wide.reply == tight.reply) return false;
   if (!has_large_heap_.has_value()) {
-    // When every node takes one of the largest requests at once, the leader holds about ten copies.
-    const uint64_t requests = wide.request > tight.request ? uint64_t{10} * wide.request : 0;
+    const uint64_t requests = wide.request > tight.request ? kRequestCopies * wide.request : 0;
     has_large_heap_ = redis::CanUse(2 * options_.max_memory + requests + redis::kMaxReplySize);
     LimitSizes();
   }
@@ -181,10 +182,15 @@ bool Server::HasLargeHeap() {
 }
 
 size_t Server::LongestReply() {
-  if (!HasLargeHeap()) return 0;
-  // Whatever is stored can be read: the size of the data includes more than a reply adds to it.
-  const uint64_t all = std::min<uint64_t>(database_.used_bytes(), redis::kMaxReplySize);
-  return std::max(ClientLimits::For(options_.max_memory, false).reply, static_cast<size_t>(all));
+  if (HasLargeHeap()) return redis::kMaxReplySize;
+  // The size of the data includes more than a reply adds to it.
+  auto bytes =
+      static_cast<size_t>(std::min<uint64_t>(database_.used_bytes(), redis::kMaxReplySize));
+  if (redis::HasGap(bytes + kRequestCopies * context_.max_entry_bytes)) return bytes;
+  // Other replies can be read in parts, but one value has to be readable.
+  bytes = std::min(bytes, redis::kMaxStringSize + 1024);
+  while (bytes > kSpareBytes && !redis::HasGap(bytes + kSpareBytes)) bytes -= bytes / 8;
+  return bytes;
 }
 
 void Server::FreeExpired() {

@@ -99,7 +99,7 @@ Result Database::Read(uint64_t time_ms, std::string_view data, size_t room) {
 
 void Database::SetLimits(MemoryLimits limits) {
   memory_limits_ = std::move(limits);
-  memory_limit_ = SmallestLimit(memory_limits_);
+  memory_limit_ = LargestLimit(memory_limits_);
   if (memory_limit_ != 0) sessions_.Fit(memory_limit_);
 }
 

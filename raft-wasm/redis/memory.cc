@@ -37,6 +37,13 @@ bool CanUse(uint64_t bytes) {
   return can;
 }
 
+bool HasGap(size_t bytes) {
+  void* const gap = Take(bytes);
+  const bool has = gap != nullptr;
+  GiveBack(gap);
+  return has;
+}
+
 }  // namespace redis
 
 // Those for arrays call these, or take and give back their memory without them.

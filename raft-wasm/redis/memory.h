@@ -12,6 +12,8 @@ namespace redis {
 size_t UsedMemory();
 // Whether the heap can grow until so much is used. It takes that memory for a moment.
 bool CanUse(uint64_t bytes);
+// Whether one allocation of this size would succeed.
+bool HasGap(size_t bytes);
 
 }  // namespace redis
 

@@ -141,7 +141,7 @@ TEST(MemoryLimit, NodesAgreeWhateverTheirSettingsAndSnapshots) {
         apply(node.Encode(expiring));
         ++node.now_ms;
         apply(node.Encode({{"PING"}}));
-        apply(EncodeMemoryLimits({{1, 10'000 + random.Below(30'000)}, {2, 0}}));
+        apply(EncodeMemoryLimits({{1, 10'000 + random.Below(30'000)}, {2, 1}}));
       }
       if (i % 100 == 0) {
         ASSERT_TRUE(CopyBySnapshot(&follower, &restored).ok());
@@ -273,9 +273,11 @@ TEST(MemoryLimit, TheTableFollowsTheMembersAndOnlyItNeedsANewSnapshotVersion) {
             std::string("\2\12\2\3\1\xf4\3\2\0\3\x84\7", 12) + plain.substr(1));
   Database restored(0);
   ASSERT_TRUE(CopyBySnapshot(&node.database, &restored).ok());
-  EXPECT_EQ(restored.memory_limit(), 500u);
+  EXPECT_EQ(restored.memory_limits().size(), 3u);
   node.database.KeepLimitsOf(std::vector<uint64_t>{2, 3});
   EXPECT_EQ(node.database.memory_limits(), (MemoryLimits{{2, 0}, {3, 900}}));
+  EXPECT_EQ(node.database.memory_limit(), 0u);
+  node.database.KeepLimitsOf(std::vector<uint64_t>{3});
   EXPECT_EQ(node.database.memory_limit(), 900u);
   node.database.KeepLimitsOf(std::vector<uint64_t>{2, 3, 4});
   EXPECT_EQ(node.database.memory_limit(), 0u);
@@ -283,7 +285,7 @@ TEST(MemoryLimit, TheTableFollowsTheMembersAndOnlyItNeedsANewSnapshotVersion) {
   Applied applied;
   EXPECT_EQ(restored.Apply(raft::Index(9), EncodeMemoryLimits({}) + "x", &applied).code(),
             raft::StatusCode::kMalformed);
-  EXPECT_EQ(restored.memory_limit(), 500u);
+  EXPECT_EQ(restored.memory_limits().size(), 3u);
 }
 
 // The formula is a part of what entries mean.

@@ -1,5 +1,7 @@
 #include "raft-wasm/redis/memory_limits.h"
 
+#include <algorithm>
+
 #include "raft-core/encoding.h"
 
 namespace redis {
@@ -9,12 +11,13 @@ constexpr char kLimitsVersion = 2;
 
 }  // namespace
 
-uint64_t SmallestLimit(const MemoryLimits& limits) {
-  uint64_t smallest = 0;
+uint64_t LargestLimit(const MemoryLimits& limits) {
+  uint64_t largest = 0;
   for (const auto& [id, limit] : limits) {
-    if (limit != 0 && (smallest == 0 || limit < smallest)) smallest = limit;
+    if (limit == 0) return 0;
+    largest = std::max(largest, limit);
   }
-  return smallest;
+  return largest;
 }
 
 std::string EncodeMemoryLimits(const MemoryLimits& limits) {

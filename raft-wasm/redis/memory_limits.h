@@ -14,8 +14,9 @@ namespace redis {
 // Each member's max-memory by its node id; 0: none.
 using MemoryLimits = std::map<uint64_t, uint64_t>;
 
-// The limit in force: the smallest that is not 0, or 0.
-uint64_t SmallestLimit(const MemoryLimits& limits);
+// The limit in force: the largest, or 0 if a member has none. A member with a lower limit applies
+// that to the writes of its own clients.
+uint64_t LargestLimit(const MemoryLimits& limits);
 
 // The data of the entry that replaces the table. Nodes of 0.4.0 and earlier stop at it.
 std::string EncodeMemoryLimits(const MemoryLimits& limits);

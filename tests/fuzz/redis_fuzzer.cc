@@ -192,7 +192,7 @@ std::vector<Input> Seeds() {
     input.push_back({"snapshot", StateOf(database)});
     seeds.push_back(input);
     // The same under a memory limit, which refuses some of the commands.
-    const std::string limits = redis::EncodeMemoryLimits({{1, 1500}, {2, 0}});
+    const std::string limits = redis::EncodeMemoryLimits({{1, 1500}, {2, 1}});
     Applied applied;
     RAFT_CHECK(database.Apply(Index(++index), limits, &applied).ok());
     input.insert(input.begin(), {"entry", limits});
