@@ -31,7 +31,7 @@ std::string OptionOfGroup(std::string_view text) {
 
 // Appends the options that leave out the additions which `messages` mention. Returns whether any
 // of them is new.
-bool AddOptionsFor(std::string_view messages, std::vector<std::string>& options) {
+bool AddOptionsFor(const Job& job, std::string_view messages, std::vector<std::string>& options) {
   const std::size_t before = options.size();
   const auto add = [&options](const std::string& option) {
     if (std::ranges::count(options, option) == 0) options.push_back(option);
@@ -40,12 +40,19 @@ bool AddOptionsFor(std::string_view messages, std::vector<std::string>& options)
     add("-DBACKTAB_OWN_ASSERT_NAMES");
     add("-Uassert_perror");  // A precompiled header has the macro already.
   }
-  // If a C++ program passes its own function of this usual name as a value, no message names the
-  // header of the other overload.
-  if (Mentions(messages, "on_exit")) add("-DBACKTAB_OWN_ON_EXIT");
   for (std::size_t at = 0; (at = messages.find(kFolderOfGroups, at)) != std::string_view::npos;) {
     at += kFolderOfGroups.size();
     add(OptionOfGroup(messages.substr(at)));
+  }
+  // If a C++ program passes its own function as a value, no message names the other overload's
+  // header, so all of them are left out.
+  if (options.size() == before &&
+      MentionsAny(messages, {"overloaded function", "couldn't infer"})) {
+    for (const std::string& argument : job) {
+      if (!argument.ends_with("/include")) continue;
+      for (const std::string& name : ListDirectory(argument + "/bits/glibc"))
+        add(OptionOfGroup(name));
+    }
   }
   return options.size() > before;
 }
@@ -129,7 +136,7 @@ int RunAttempts(const Job& job, const std::string& messages, const std::string& 
   std::string text = ReadFile(path).value_or("");
   std::vector<std::string> options;
   // clang stops after a number of errors, so another attempt may find further names.
-  for (std::string last = text; status == 1 && AddOptionsFor(last, options) && rewind();) {
+  for (std::string last = text; status == 1 && AddOptionsFor(job, last, options) && rewind();) {
     const int next_status = run(NextAttempt(job, options, directory), path);
     last = ReadFile(path).value_or("");
     // If both fail, the wrong guess about the source has added errors of its own.

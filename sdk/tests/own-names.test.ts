@@ -222,3 +222,18 @@ test("a C++ program's own function is the same in files with and without the hea
     assert.deepEqual((await runProgram(join(cwd, 'a.out'))).outcome, { kind: 'exit', status: 7 });
   }
 });
+
+test("a C++ program's own function can be passed as a value", async (t) => {
+  for (const use of [
+    'double a[] = {1}; std::transform(a, a + 1, a, roundeven); return a[0];',
+    'std::function<double(double)> own = roundeven; return own(1);',
+  ]) {
+    const cwd = directoryWith(t, {
+      'x.cc': `#include <algorithm>\n#include <cmath>\n#include <functional>
+        static double roundeven(double x) { return x + 6; }
+        int main() { ${use} }`,
+    });
+    await runOk(drivers.cxx, [...strict, 'x.cc'], { cwd });
+    assert.deepEqual((await runProgram(join(cwd, 'a.out'))).outcome, { kind: 'exit', status: 7 });
+  }
+});
