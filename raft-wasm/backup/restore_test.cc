@@ -67,7 +67,7 @@ class Restoring : public testing::Test {
       Check(old->FinishSnapshot(std::move(writer)));
     };
     commit({Term(1), Index(2), raft::EntryType::kNormal,
-            raft::Bytes(redis::EncodeMemoryLimits({{1, 1 << 30}, {2, 0}, {3, 0}}))});
+            raft::Bytes(redis::EncodeMemoryLimits({{1, 1 << 30}, {2, 1 << 20}, {3, 1 << 20}}))});
     for (uint64_t i = 0; i < 5; ++i) commit(Append(1, 3 + i, std::string(1, "abcde"[i])));
     Check(old->Save(std::nullopt, {Append(1, kLastEntry, "X"), Append(1, 9, "Y")}, nullptr));
     Check(old->Save(raft::HardState{Term(2), {}, Index(7)}, {Append(2, kLastEntry, "f")}, nullptr));

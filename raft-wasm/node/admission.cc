@@ -63,10 +63,12 @@ Admission::Verdict Admission::Judge(const Write& write, uint64_t* growth) {
   if (in_flight_bytes_ > 0 && in_flight_bytes_ + *growth > share) return Verdict::kWait;
   if (StateEnforcesLimit()) return Verdict::kPropose;
   const uint64_t used = database_->used_bytes();
-  // Every node may admit a write as large as this one before it sees those of the others.
+  // Every node may admit a write as large as this one before it sees those of the others. Once the
+  // state has a higher limit, that margin would only refuse a write that fits, and for good.
+  const bool needs_margin = *growth > share && database_->memory_limits().empty();
   const bool fits =
       used + in_flight_bytes_ + *growth <= limit &&
-      (*growth <= share || used + *growth * client_->CountConnectedNodes() <= limit + limit / 4);
+      (!needs_margin || used + *growth * client_->CountConnectedNodes() <= limit + limit / 4);
   if (HasWritesInFlight() && (depends_on_state || !fits)) return Verdict::kWait;
   if (!is_unsure_ && fits) return Verdict::kPropose;
   if (!is_unsure_ && write.ticket < passed_barrier_) return Verdict::kRefuse;

@@ -131,6 +131,14 @@ TEST_F(AdmissionTest, ALowerLimitRefusesOnlyTheWritesOfItsOwnNode) {
   }
 }
 
+TEST_F(AdmissionTest, ALowerLimitAdmitsALargeWriteThatFits) {
+  Apply(redis::EncodeMemoryLimits({{1, kLimit}, {2, 2 * kLimit}}));
+  nodes_ = 3;
+  const uint64_t write = Submit({"SET", "a", std::string(kLimit * 9 / 20, 'x')});
+  Drain();
+  EXPECT_EQ(replies_[write], "+OK\r\n");
+}
+
 TEST_F(AdmissionTest, LeavesRefusalsToAStateWithATableWhichMayBeCleared) {
   Apply(redis::EncodeMemoryLimits({{1, kLimit}}));
   // Without a table, this write would have to leave room for those of the other nodes.

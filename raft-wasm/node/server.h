@@ -69,7 +69,7 @@ class Server : private MemberClient, private AdmissionClient {
   // Whether WebAssembly can have the sizes of a native node. Finding that out makes the memory grow
   // for good, though its pages stay untouched, so it waits for the first client that needs it.
   bool HasLargeHeap();
-  // The limit for a read whose reply is above the ordinary one. It may be no higher.
+  // The limit for a reply that is above the ordinary one. It may be no higher.
   size_t LongestReply();
   // Puts an entry without commands into the log if keys have expired. Their memory is freed when
   // entries are applied, and there are none while clients are refused.

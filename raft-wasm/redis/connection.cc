@@ -258,7 +258,8 @@ void Connection::ExecuteHere(const Command& command, uint64_t time_ms) {
   call.reply = &reply;
   call.now_ms = time_ms;
   call.max_memory = context_->max_memory;
-  reply.set_limit(context_->max_single_reply_bytes);
+  // ECHO can return whatever a request can hold.
+  reply.set_limit(std::max(context_->max_single_reply_bytes, context_->max_entry_bytes));
   command.execute(call);
   if (!reply.is_cut()) return;
   Free(&answer_);

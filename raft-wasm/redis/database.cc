@@ -286,6 +286,7 @@ bool Database::RaiseLimit(size_t kept, Replies* replies) const {
   const size_t limit = std::min(raise_reply_limit_(), kMaxReplySize);
   if (limit <= replies->limit) return false;
   replies->limit = limit;
+  replies->limit_for_writes = std::max(replies->limit_for_writes, limit);
   // Growing step by step would take more than twice as much. The first attempt is freed before.
   std::string(*replies->text, 0, kept).swap(*replies->text);
   replies->text->reserve(limit + kEnoughReplyBytes);
@@ -310,9 +311,12 @@ bool Database::ExecuteCommand(Call* call, Replies* replies) {
       const Keyspace::Entry* const copied = call->Find((*call)[1]);
       bytes = copied == nullptr ? 0 : EntryBytes(*copied) + (*call)[2].size();
     }
-    keys_.MakeRoom(*bytes, memory_limit_ != 0 ? memory_limit_ : max_memory_);
+    // The cluster's limit may be that of a member with more memory.
+    keys_.MakeRoom(*bytes, max_memory_ != 0 ? max_memory_ : memory_limit_);
   }
   const size_t size_before = replies->text == nullptr ? 0 : replies->text->size();
+  // A write cannot be repeated with a higher limit, as a read is.
+  if (writes && size_before > replies->limit) RaiseLimit(size_before, replies);
   const size_t limit = writes ? LimitForWrite(*command, *replies) : replies->limit;
   if (replies->excess == Replies::Excess::kReplaceStrings) {
     writer.set_limit_for_strings(limit);

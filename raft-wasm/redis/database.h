@@ -83,8 +83,8 @@ class Database {
   // Bounds the reply to one read or entry: a command that only reads gets an error in place of a
   // longer one. It is not a part of the state, and does not affect what sessions store.
   void set_max_reply_bytes(size_t bytes) { max_reply_bytes_ = std::min(bytes, kMaxReplySize); }
-  // Asked for a higher bound when a command that only reads passes that one. So much memory is then
-  // taken in one piece.
+  // Asked for a higher bound when a read passes that one, or a transaction has passed it before a
+  // write. So much memory is then taken in one piece.
   void set_raise_reply_limit(std::function<size_t()> raise) {
     raise_reply_limit_ = std::move(raise);
   }

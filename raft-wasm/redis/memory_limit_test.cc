@@ -386,6 +386,16 @@ TEST(ReplyLimit, CutsAnyLongReplyButNotThatOfAWrite) {
   EXPECT_TRUE(node.Exec({{"GETDEL", "a"}, {"EXISTS", "a"}}).ends_with("x\r\n:0\r\n"));
 }
 
+TEST(ReplyLimit, IsRaisedForTheWritesOfATransactionIfTheNodeHasRoom) {
+  Proposer node;
+  node.Run({"SET", "a", std::string(5000, 'x')});
+  node.database.set_max_reply_bytes(1000);
+  const auto reply = [&node] { return node.Exec({{"GETEX", "a"}, {"GETEX", "a"}}); };
+  EXPECT_TRUE(reply().contains("-ERR"));
+  node.database.set_raise_reply_limit([] { return size_t{20'000}; });
+  EXPECT_FALSE(reply().contains("-ERR"));
+}
+
 TEST(ReplyLimit, LeavesReadsWithoutRoomForLater) {
   Proposer node;
   node.Run({"MSET", "short", "1", "long", std::string(5000, 'x')});
