@@ -199,24 +199,15 @@ if(TARGET GTest::gtest)
   set_up_unit_tests(${CMAKE_CURRENT_SOURCE_DIR})
 endif()
 
-# What `make test` builds: the programs of `all`, without the unit tests, and without the tools and
-# conformance programs that it does not run.
-add_custom_target(basic-programs)
-function(add_basic_programs directory)
-  set(in_browsers "-(memory-sharing|net-random|process-(exec|fork)|threads-(cpp-locks|random))$")
-  get_property(targets DIRECTORY ${directory} PROPERTY BUILDSYSTEM_TARGETS)
-  list(REMOVE_ITEM targets bench-cluster-floor find_planted_bugs judge_history raftlog simulate witness)
-  foreach(target ${targets})
-    get_target_property(type ${target} TYPE)
-    get_target_property(is_excluded ${target} EXCLUDE_FROM_ALL)
-    if(type STREQUAL EXECUTABLE AND NOT is_excluded AND
-        (target MATCHES "${in_browsers}" OR NOT target MATCHES "^conformance-|-test$"))
-      add_dependencies(basic-programs ${target})
-    endif()
-  endforeach()
-  get_property(directories DIRECTORY ${directory} PROPERTY SUBDIRECTORIES)
-  foreach(each ${directories})
-    add_basic_programs(${each})
-  endforeach()
-endfunction()
-add_basic_programs(${CMAKE_CURRENT_SOURCE_DIR})
+# The programs that `make test` runs. In a new clone, a test fails if it needs another one.
+if(NOT BACKTAB_SANITIZE)
+  add_custom_target(basic-programs)
+  add_dependencies(basic-programs
+    conformance-memory-sharing conformance-process-exec conformance-process-fork
+    conformance-threads-cpp-locks conformance-threads-random crash-workload ends exceptions kv-programs
+    raftd replicated-counter replicated-log)
+  if(CMAKE_CROSSCOMPILING)
+    add_dependencies(basic-programs
+      carry echo file-server hello host-files peer raft-node records shutdown simulated threads)
+  endif()
+endif()
