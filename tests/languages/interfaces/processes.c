@@ -165,10 +165,10 @@ static void *KillBorrower(void *unused) {
 static void AbandoningAfterVfork(void) {
   pthread_t killer;
   CHECK(pthread_create(&killer, NULL, KillBorrower, NULL) == 0);
-  // NOLINTBEGIN(clang-analyzer-unix.Vfork,clang-analyzer-security.insecureAPI.vfork)
+  // NOLINTBEGIN(bugprone-unsafe-functions,clang-analyzer-*fork)
   const pid_t child = vfork();
   if (child == 0) borrower = getpid(), page_hold_labels("late", 4, (uint32_t[3]){0}), _exit(0);
-  // NOLINTEND(clang-analyzer-unix.Vfork,clang-analyzer-security.insecureAPI.vfork)
+  // NOLINTEND(bugprone-unsafe-functions,clang-analyzer-*fork)
   CHECK(Wait(child) == SIGKILL);
   pthread_join(killer, NULL);
   Note("release");
