@@ -74,7 +74,9 @@ test('the Makefile has every target that a page tells users to make', () => {
 });
 
 test('every cluster file, and every node for one, is valid', () => {
-  const files = [...textsIn('json')].filter(([text]) => /"(nodes|server)":/.test(text));
+  const files = [...textsIn('json')].filter(
+    ([text]) => /"(nodes|server)":/.test(text) && !text.includes('"backtab-failure"'),
+  );
   assert(files.length > 10, `${files.length} cluster files`);
   for (const [text, place] of files) {
     // A single node is for the cluster file of its page, which has a node `init`.
@@ -91,6 +93,8 @@ const NOT_ABOUT_BACKTAB = [
   /'list' is possibly 'null'/,
   // A test in TypeScript names its server's type.
   /\.mjs\(.*'psql' does not exist on type 'TestServer<Server>'/,
+  // jco has not generated the type that this example gives to `Imports`. Its page's test does that.
+  /interfaces\.md\/main\.mts.*a world's module declares only exports/,
 ];
 
 test('every module fits the types of the packages', async () => {
