@@ -297,7 +297,8 @@ const loads: Record<string, (nodes: Nodes, platform: Platform) => Promise<void>>
     assert.match(String(replies.at(-1)), /reply is left out/);
     const socket = nodes.socket(1);
     socket.write(`*1000002\r\n$7\r\nCOMMAND\r\n$4\r\nINFO\r\n${'$3\r\nset\r\n'.repeat(1_000_000)}`);
-    assert.match(String(await once(socket, 'data')), /^-ERR the reply is too long/);
+    const answer = await Promise.race([once(socket, 'data'), once(socket, 'close')]);
+    assert.match(String(answer), /^-ERR the reply is too long/);
   },
 
   async 'large writes beside the longest unread replies'(nodes, { largestRequest }) {
@@ -378,5 +379,6 @@ for (const platform of [native, webAssembly(4096 * MiB)]) {
     const other = nodes.client(0);
     while ((await Promise.race([swapped, other.ask('PING')])) === 'PONG') continue;
     assert.ok((await swapped) === large);
+    assert.ok((await writer.ask('ECHO', large)) === large);
   });
 }

@@ -205,7 +205,10 @@ void ClientPort::Serve(Client* client) {
     const size_t room = budget_.Room(*client);
     const bool is_busy = client->waiting > 0 || client->HasOutput();
     if (client->waiting_bytes >= kMaxWaitingBytes || (room == 0 && is_busy)) break;
+    const size_t unsent = client->connection->unsent_bytes();
     Action action = client->connection->Next(now_ms, room);
+    // The connection answers some commands itself.
+    budget_.Excuse(*client, client->connection->unsent_bytes() - unsent);
     client->closing = action.kind == Action::Kind::kClose;
     if (action.kind != Action::Kind::kNone && !client->closing) {
       Begin(client, std::move(action));

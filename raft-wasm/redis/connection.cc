@@ -62,6 +62,9 @@ bool RepliesWithValues(const Command& command, const Arguments& request) {
   return name.starts_with("get") || name.ends_with("pop") || name == "lmove" || name == "rpoplpush";
 }
 
+// What RESP adds to a string.
+constexpr size_t kMostFraming = 16;
+
 size_t SumOfSizes(const Arguments& request, size_t extra_each) {
   size_t size = 0;
   for (const std::string& argument : request) size += argument.size() + extra_each;
@@ -258,8 +261,8 @@ void Connection::ExecuteHere(const Command& command, uint64_t time_ms) {
   call.reply = &reply;
   call.now_ms = time_ms;
   call.max_memory = context_->max_memory;
-  // ECHO can return whatever a request can hold.
-  reply.set_limit(std::max(context_->max_single_reply_bytes, context_->max_entry_bytes));
+  // ECHO can return whatever its request holds.
+  reply.set_limit(std::max(context_->max_single_reply_bytes, SumOfSizes(request_, kMostFraming)));
   command.execute(call);
   if (!reply.is_cut()) return;
   Free(&answer_);

@@ -145,6 +145,7 @@ class Connection {
 
   // The next part of the replies that the client has not been sent.
   std::string_view output() const { return std::string_view(output_).substr(sent_); }
+  size_t unsent_bytes() const { return output().size() + later_bytes_; }
   void Sent(size_t bytes);
 
   uint64_t id() const { return id_; }
@@ -229,7 +230,6 @@ class Connection {
   void Deliver();
   // Adds to the output.
   void Emit(std::string&& reply);
-  size_t unsent_bytes() const { return output().size() + later_bytes_; }
   // Hands out the replies whose turn it is.
   void Release();
   // Ends the connection, whatever still waits.
