@@ -381,11 +381,13 @@ const browser = [
     'workers',
     { needs, env: wholeChromium, seconds: 60 },
     slow('tests/browser/workers/*', `${NODES} ${PACKING}`),
+    slow('tests/browser/workers/source-map', `${NODES} ${PACKING}`, { ofCheckout }),
   ),
   node(
     'workers-firefox',
     { ...inFirefox, needs, seconds: 60 },
     long('tests/browser/workers/*', NODES),
+    long('tests/browser/workers/source-map', NODES, { ofCheckout }),
   ),
   node('frames-chromium', { seconds: 20 }, slow('tests/browser/frames/*', SITES)),
   node('frames-firefox', { ...inFirefox, seconds: 40 }, slow('tests/browser/frames/*', SITES)),

@@ -1,7 +1,6 @@
 /** The built worker is minified, and its stack traces are readable without the source map. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { SourceMap, type SourceMapPayload } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
@@ -19,7 +18,7 @@ test('worker.js is at most 5% larger than without any names', () => {
   assert.ok(gzipSync(code).length <= 1.05 * gzipSync(least).length);
 });
 
-test('a stack trace names functions, classes and private methods, and maps to the source', async (t) => {
+test('a stack trace names functions, classes and private methods', async (t) => {
   const pages = await Pages.start(browserSetting());
   const page = await openTab(t, pages, await build('plain'));
   t.after(() => pages.stop());
@@ -28,12 +27,4 @@ test('a stack trace names functions, classes and private methods, and maps to th
   const { message: stack = '' } = await runIn(page, { workerUrl });
   assert.match(stack, /Suspensions[^]*Run\b[^]*runCommand[^]*runProgram/);
   assert.match(readFileSync(worker, 'utf8'), /async ?#execute\(/);
-
-  const [, line, column] = /runCommand.*worker\.js:(\d+):(\d+)/.exec(stack) ?? [];
-  // cast: a source map.
-  const map = new SourceMap(JSON.parse(readFileSync(`${worker}.map`, 'utf8')) as SourceMapPayload);
-  const origin = map.findOrigin(Number(line), Number(column));
-  assert.ok('fileName' in origin);
-  const source = readFileSync(join(root, 'shim/dist', origin.fileName), 'utf8').split('\n');
-  assert.match(source[origin.lineNumber - 1] ?? '', /new Run\(/);
 });
