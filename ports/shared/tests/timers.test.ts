@@ -39,13 +39,15 @@ test('the time passes if a fake hides the method of the original performance', a
   assert.ok(now() > start);
 });
 
-test('migrate warns of a lock under fake timers', async (t) => {
+test('migrate warns of a lock under fake timers', { timeout: 60_000 }, async (t) => {
   t.mock.timers.enable();
   const { mock } = t.mock.method(console, 'warn', () => undefined);
   await watchingLocks(
     { pool: () => Promise.resolve({ end: () => Promise.resolve() }) },
     () => Promise.resolve('a lock'),
-    () => sleep(5200),
+    async () => {
+      while (mock.callCount() === 0 && !t.signal.aborted) await sleep(20);
+    },
   );
   assert.deepEqual(mock.calls[0]?.arguments, ['backtab: migrate is waiting for a lock']);
 });
