@@ -94,7 +94,9 @@ async function startWork(seed: number, storage: 'indexeddb' | 'opfs'): Promise<T
 const rounds = numberSetting('BACKTAB_ROUNDS', 9);
 const firstSeed = seriesSeed();
 
-test(`disks: nothing acknowledged is lost over ${rounds} kills, seed ${firstSeed}`, async (t) => {
+const killsName = `disks: nothing acknowledged is lost over ${rounds} kills, seed ${firstSeed}`;
+
+test(killsName, { timeout: patience.timeout + rounds * 60_000 }, async (t) => {
   const random = new Random(firstSeed);
   const files = temporaryDirectory(t);
   const workload = join(root, 'build/native/tests/durability/crash/workload');
@@ -119,6 +121,37 @@ test(`disks: nothing acknowledged is lost over ${rounds} kills, seed ${firstSeed
     );
   }
   await tab.close();
+});
+
+// About one kill in twenty meets a transaction in a state that WebKit does not clean up.
+test('disks: a kill during a commit blocks no later start or deletion', patience, async () => {
+  const program = '/build/wasm/tests/durability/crash/workload.wasm';
+  await inTab(async (tab) => {
+    for (let round = 0; round < 150; round++) {
+      const deletes = round % 2 === 1;
+      const isListed = await tab.evaluate(
+        async (url, options, delayMs, andDeletes) => {
+          // cast: the package that the page serves is the one whose types are imported above.
+          const { spawn, openDisk, listDisks } = (await import(url)) as typeof backtab;
+          const victim = spawn(options);
+          let output = '';
+          const reader = victim.stdout.pipeThrough(new TextDecoderStream()).getReader();
+          while (!output.includes('synced')) output += (await reader.read()).value ?? 'synced';
+          await new Promise((resolve) => setTimeout(resolve, delayMs));
+          victim.kill();
+          const { message } = await victim.exited;
+          if (message !== 'killed') throw new Error(message ?? output);
+          if (andDeletes) await openDisk(options.disk).delete();
+          return (await listDisks()).some(({ name }) => name === options.disk);
+        },
+        PACKAGE,
+        { program, args: ['run', '/', `${firstSeed + round}`], disk: 'busy' },
+        round % 23,
+        deletes,
+      );
+      assert.equal(isListed, !deletes, `round ${round}`);
+    }
+  });
 });
 
 test(

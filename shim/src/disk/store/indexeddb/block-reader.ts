@@ -5,7 +5,7 @@ import { findRecords, loadRecord, loadRecords, pairsOf, readKeys, type Source } 
 
 /** Reads the `blocks` table for its owner, in order with the owner's commits. */
 export class BlockReader {
-  readonly #connection: () => IDBDatabase;
+  readonly #begin: () => IDBTransaction;
   readonly #oncollected: () => void;
   #cache = new LookupCache();
   readonly #reads = new Set<Promise<unknown>>();
@@ -14,9 +14,12 @@ export class BlockReader {
   /** Commits in flight. The cache lacks them, so reads go to IndexedDB, where they wait their turn. */
   #commits = 0;
 
-  /** @param oncollected - Called when the Blobs of a large removal have been collected. */
-  constructor(connection: () => IDBDatabase, oncollected: () => void) {
-    this.#connection = connection;
+  /**
+   * @param begin - Begins a transaction that reads the table.
+   * @param oncollected - Called when the Blobs of a large removal have been collected.
+   */
+  constructor(begin: () => IDBTransaction, oncollected: () => void) {
+    this.#begin = begin;
     this.#oncollected = oncollected;
   }
 
@@ -102,7 +105,7 @@ export class BlockReader {
     } catch {
       // The transaction is inactive. Any other error comes again.
     }
-    const transaction = this.#connection().transaction('blocks', 'readonly');
+    const transaction = this.#begin();
     // A request that fails must not abort the others.
     transaction.onerror = (event) => event.preventDefault();
     this.#shared = transaction.objectStore('blocks');

@@ -25,6 +25,7 @@ import {
   validKey,
   type Source,
 } from './records.ts';
+import { clearDatabase, isCleared, isWebKit, TransactionQueue } from './webkit.ts';
 import {
   CommitError,
   checkAdds,
@@ -78,7 +79,10 @@ interface Flight {
 
 /** The full names of all disks of this origin, in alphabetical order. */
 export async function diskNames(): Promise<string[]> {
-  return (await databaseNames()).flatMap((name) => diskOf(name) ?? []).sort();
+  const names = (await databaseNames()).flatMap((name) => diskOf(name) ?? []).sort();
+  if (!isWebKit()) return names;
+  const cleared = await Promise.all(names.map((name) => isCleared(nameInOrigin(name))));
+  return names.filter((_, i) => cleared[i] === false);
 }
 
 /**
@@ -90,14 +94,15 @@ export class IndexedDbStore implements NamedStore {
   onlost: ((error: DiskError) => void) | undefined;
   invariants?: Invariants;
   /** Handing large values to the browser takes as long as storing them, so the two should overlap. */
-  readonly canOverlap = true;
+  readonly canOverlap = !isWebKit();
+  readonly #queue = isWebKit() ? new TransactionQueue() : undefined;
   readonly #indexedDB: IDBFactory;
   readonly #ownership: Ownership;
   #database: IDBDatabase | undefined;
   /** The repeated requests for a new log. They would lengthen every start, so only `close` awaits them. */
   #newLog: Promise<void> | undefined;
   readonly #blocks = new BlockReader(
-    () => this.#connection(),
+    () => this.#begin(['blocks'], 'readonly'),
     () => this.#measureUsage(),
   );
   /** Whether the format record is known to say that the disk has Blobs. */
@@ -140,23 +145,27 @@ export class IndexedDbStore implements NamedStore {
     }
   }
 
-  async read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
-    if (table === 'blocks') return this.#blocks.read(range);
-    return loadRecords(await findRecords(this.#source(table), range));
+  read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
+    return this.#inTurn(() => this.#read(table, range));
   }
 
   keys(table: Table, range: KeyRange): Promise<Key[]> {
-    return table === 'blocks' ? this.#blocks.keys(range) : readKeys(this.#source(table), range);
+    return this.#inTurn(() =>
+      table === 'blocks' ? this.#blocks.keys(range) : readKeys(this.#source(table), range),
+    );
   }
 
   async commit(operations: readonly StoreOperation[], durability: Durability): Promise<void> {
     checkAdds(operations);
     const earlier = this.#committing;
     const mayRepeat = earlier?.mayRepeat === true || mayHoldSpace();
-    const prepared = operations.map((operation) => prepare(operation, mayRepeat));
-    const done = mayRepeat
-      ? this.#commitOrRepeat(prepared, durability, earlier?.done)
-      : this.#attempt(prepared, durability);
+    const isDeferred = mayRepeat || this.#queue !== undefined;
+    const prepared = operations.map((operation) => prepare(operation, isDeferred));
+    const done = this.#inTurn(() =>
+      mayRepeat
+        ? this.#commitOrRepeat(prepared, durability, earlier?.done)
+        : this.#attempt(prepared, durability),
+    );
     const committing = { done, mayRepeat };
     this.#committing = committing;
     try {
@@ -172,9 +181,13 @@ export class IndexedDbStore implements NamedStore {
   }
 
   async delete(): Promise<void> {
-    this.#disconnect();
-    void noteDeletion(true);
     try {
+      if (this.#queue !== undefined) {
+        await this.#queue.run(() => clearDatabase(this.#connection()));
+        return;
+      }
+      this.#disconnect();
+      void noteDeletion(true);
       await request(this.#indexedDB.deleteDatabase(nameInOrigin(this.name)));
       await removeFromCatalog(this.#indexedDB, nameInOrigin(this.name));
     } finally {
@@ -185,9 +198,19 @@ export class IndexedDbStore implements NamedStore {
   async close(): Promise<void> {
     // Such a commit may not have its transaction yet.
     if (this.#committing?.mayRepeat === true) await this.#committing.done.catch(() => undefined);
+    if (this.#queue !== undefined) await this.#queue.run(() => Promise.resolve());
     this.#disconnect();
     if (this.#newLog !== undefined) await this.#newLog;
     this.#ownership.release();
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.#queue === undefined ? work() : this.#queue.run(work);
+  }
+
+  async #read(table: Table, range?: KeyRange): Promise<StoreRecord[]> {
+    if (table === 'blocks') return this.#blocks.read(range);
+    return loadRecords(await findRecords(this.#source(table), range));
   }
 
   /**
@@ -231,7 +254,7 @@ export class IndexedDbStore implements NamedStore {
     } catch (error) {
       flight.isStored = false;
       failure = (await earlier?.outcome.promise) ?? (await this.#commitError(operations, error));
-      if (failure.reason === 'full') this.#endCleanup();
+      if (failure.reason === 'full' && !isWebKit()) this.#endCleanup();
     }
     if (earlier !== undefined) await earlier.outcome.promise;
     if (this.#newest === flight) this.#newest = undefined;
@@ -251,7 +274,7 @@ export class IndexedDbStore implements NamedStore {
     const marks = !this.#isMarked && blobsOf(operations).length !== 0;
     if (marks) names.add('meta');
     const hasFiles = operations.some((each) => sizeOf(each) >= FILE_THRESHOLD);
-    const transaction = this.#connection().transaction([...names], 'readwrite', {
+    const transaction = this.#begin([...names], 'readwrite', {
       durability: hasFiles ? 'strict' : durability,
     });
     const commit =
@@ -306,6 +329,16 @@ export class IndexedDbStore implements NamedStore {
     return this.#database;
   }
 
+  #begin(
+    names: Table[],
+    mode: IDBTransactionMode,
+    options?: IDBTransactionOptions,
+  ): IDBTransaction {
+    const transaction = this.#connection().transaction(names, mode, options);
+    this.#queue?.track(transaction);
+    return transaction;
+  }
+
   /** Chromium's SQLite returns the space of collected Blobs only with a transaction after it has heard of that. */
   #measureUsage(): void {
     const measure = (): void => {
@@ -316,7 +349,7 @@ export class IndexedDbStore implements NamedStore {
   }
 
   #source(table: Table): Source {
-    return (ask) => ask(this.#connection().transaction(table, 'readonly').objectStore(table));
+    return (ask) => ask(this.#begin([table], 'readonly').objectStore(table));
   }
 
   /** Closing lets other users of the database go on. Transactions in flight still complete. */
@@ -360,7 +393,7 @@ export class IndexedDbStore implements NamedStore {
       for (const operation of operations) {
         if (operation.kind !== 'add') continue;
         const { table, key } = operation;
-        if ((await this.read(table, { from: key, to: key })).length !== 0) return true;
+        if ((await this.#read(table, { from: key, to: key })).length !== 0) return true;
       }
     } catch {
       // The database is gone, which is another failure.
@@ -388,10 +421,11 @@ async function commitBehind(
 /**
  * Whether a transaction may be committed before its requests have answered, which saves a round trip.
  * Firefox then leaves out a request that fails, and stores the rest. Only a large transaction has
- * requests that write to a file themselves, and so can run out of space one by one.
+ * requests that write to a file themselves, and so can run out of space one by one. WebKit
+ * never ends a transaction that a worker has committed early, if the worker ends before it starts.
  */
 function mayCommitEarly(operations: readonly Operation[]): boolean {
-  if (!isFirefox()) return true;
+  if (!isFirefox()) return !isWebKit();
   // The size of a truncation is unknown.
   if (operations.some(({ kind, table }) => kind === 'delete' && table === 'blocks')) return false;
   return operations.reduce((sum, each) => sum + sizeOf(each), 0) < FILE_THRESHOLD;
