@@ -124,35 +124,40 @@ test(killsName, { timeout: patience.timeout + rounds * 60_000 }, async (t) => {
 });
 
 // About one kill in twenty meets a transaction in a state that WebKit does not clean up.
-test('disks: a kill during a commit blocks no later start or deletion', patience, async () => {
-  const program = '/build/wasm/tests/durability/crash/workload.wasm';
-  await inTab(async (tab) => {
-    for (let round = 0; round < 150; round++) {
-      const deletes = round % 2 === 1;
-      const isListed = await tab.evaluate(
-        async (url, options, delayMs, andDeletes) => {
-          // cast: the package that the page serves is the one whose types are imported above.
-          const { spawn, openDisk, listDisks } = (await import(url)) as typeof backtab;
-          const victim = spawn(options);
-          let output = '';
-          const reader = victim.stdout.pipeThrough(new TextDecoderStream()).getReader();
-          while (!output.includes('synced')) output += (await reader.read()).value ?? 'synced';
-          await new Promise((resolve) => setTimeout(resolve, delayMs));
-          victim.kill();
-          const { message } = await victim.exited;
-          if (message !== 'killed') throw new Error(message ?? output);
-          if (andDeletes) await openDisk(options.disk).delete();
-          return (await listDisks()).some(({ name }) => name === options.disk);
-        },
-        PACKAGE,
-        { program, args: ['run', '/', `${firstSeed + round}`], disk: 'busy' },
-        round % 23,
-        deletes,
-      );
-      assert.equal(isListed, !deletes, `round ${round}`);
-    }
-  });
-});
+test(
+  'disks: a kill during a commit blocks no later start, and no deletion hangs',
+  patience,
+  async () => {
+    const program = '/build/wasm/tests/durability/crash/workload.wasm';
+    const deletion = `import('${PACKAGE}').then(({ openDisk }) => openDisk('busy').delete()).then(() => 'deleted', String)`;
+    const outcome = await inTab(async (tab) => {
+      for (let round = 0; round < 100; round++) {
+        const ending = await tab.evaluate(
+          async (url, options, delayMs) => {
+            // cast: the package that the page serves is the one whose types are imported above.
+            const { spawn } = (await import(url)) as typeof backtab;
+            const victim = spawn(options);
+            let output = '';
+            const reader = victim.stdout.pipeThrough(new TextDecoderStream()).getReader();
+            while (!output.includes('synced')) output += (await reader.read()).value ?? 'synced';
+            await new Promise((resolve) => setTimeout(resolve, delayMs));
+            victim.kill();
+            return (await victim.exited).message;
+          },
+          PACKAGE,
+          { program, args: ['run', '/', `${firstSeed + round}`], disk: 'busy' },
+          round % 23,
+        );
+        assert.equal(ending, 'killed', `round ${round}`);
+      }
+      return String(await tab.evaluate(deletion));
+    });
+    if (outcome === 'deleted') return;
+    assert.match(outcome, /WebKit keeps it open.*restart the browser/);
+    await browser.kill();
+    assert.equal(await inTab((tab) => tab.evaluate(deletion)), 'deleted');
+  },
+);
 
 test(
   'tabs: a client reaches a server in another tab, whose disk a third takes over',

@@ -25,7 +25,7 @@ import {
   validKey,
   type Source,
 } from './records.ts';
-import { clearDatabase, isCleared, isWebKit, TransactionQueue } from './webkit.ts';
+import { isWebKit, TransactionQueue, unlessBlocked } from './webkit.ts';
 import {
   CommitError,
   checkAdds,
@@ -79,10 +79,7 @@ interface Flight {
 
 /** The full names of all disks of this origin, in alphabetical order. */
 export async function diskNames(): Promise<string[]> {
-  const names = (await databaseNames()).flatMap((name) => diskOf(name) ?? []).sort();
-  if (!isWebKit()) return names;
-  const cleared = await Promise.all(names.map((name) => isCleared(nameInOrigin(name))));
-  return names.filter((_, i) => cleared[i] === false);
+  return (await databaseNames()).flatMap((name) => diskOf(name) ?? []).sort();
 }
 
 /**
@@ -180,19 +177,8 @@ export class IndexedDbStore implements NamedStore {
     return reclaimQuota(this.#indexedDB, this.#connection());
   }
 
-  async delete(): Promise<void> {
-    try {
-      if (this.#queue !== undefined) {
-        await this.#queue.run(() => clearDatabase(this.#connection()));
-        return;
-      }
-      this.#disconnect();
-      void noteDeletion(true);
-      await request(this.#indexedDB.deleteDatabase(nameInOrigin(this.name)));
-      await removeFromCatalog(this.#indexedDB, nameInOrigin(this.name));
-    } finally {
-      await this.close();
-    }
+  delete(): Promise<void> {
+    return isWebKit() ? unlessBlocked(this.#delete(), this.name) : this.#delete();
   }
 
   async close(): Promise<void> {
@@ -202,6 +188,18 @@ export class IndexedDbStore implements NamedStore {
     this.#disconnect();
     if (this.#newLog !== undefined) await this.#newLog;
     this.#ownership.release();
+  }
+
+  /** The disk stays owned while its deletion is blocked, so that others are refused and do not wait. */
+  async #delete(): Promise<void> {
+    this.#disconnect();
+    void noteDeletion(true);
+    try {
+      await request(this.#indexedDB.deleteDatabase(nameInOrigin(this.name)));
+      await removeFromCatalog(this.#indexedDB, nameInOrigin(this.name));
+    } finally {
+      await this.close();
+    }
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {

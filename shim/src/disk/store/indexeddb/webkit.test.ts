@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import 'fake-indexeddb/auto';
 import { nameInOrigin } from '../names.ts';
+import { ownerOf } from '../ownership.ts';
 import type { Key, StoreOperation, Table } from '../store.ts';
 import { request } from './records.ts';
 import { diskNames, IndexedDbStore } from './store.ts';
+import { DELETION_PATIENCE_MS } from './webkit.ts';
 
 mock.getter(navigator, 'userAgent', () => 'Mozilla/5.0 AppleWebKit/605.1.15 Safari/605.1.15');
 
@@ -48,23 +50,19 @@ test('WebKit gets one transaction at a time, in the order of the calls, and no e
   assert.equal(commit.mock.callCount(), 0);
 });
 
-test('in WebKit, a disk is deleted although a leaked connection stays open', async () => {
+test('in WebKit, a deletion that a leaked connection blocks fails, and keeps the disk owned', async (t) => {
   const name = 'net/leaked';
   const store = await opened(name);
-  await store.commit(put('journal', 1, Uint8Array.of(1)), 'strict');
-  assert.ok((await diskNames()).includes(name));
   const leaked = await request(indexedDB.open(nameInOrigin(name)));
-  let wasAsked = false;
-  leaked.onversionchange = () => {
-    leaked.close();
-    wasAsked = true;
-  };
+  t.mock.timers.enable({ apis: ['setTimeout'] });
 
-  await store.delete();
+  const deleting = store.delete();
+  t.mock.timers.tick(DELETION_PATIENCE_MS);
 
-  assert.equal(wasAsked, false);
+  await assert.rejects(deleting, { code: 'EBUSY', message: /restart the browser/ });
+  assert.notEqual(await ownerOf(name), undefined);
+  t.mock.timers.reset();
+  leaked.close();
+  await (await opened(name)).delete();
   assert.ok(!(await diskNames()).includes(name));
-  const again = await opened(name);
-  assert.deepEqual(await again.read('journal'), []);
-  await again.close();
 });

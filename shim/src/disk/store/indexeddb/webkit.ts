@@ -2,13 +2,15 @@
  * WebKit never closes the connection of a worker that ends while a transaction commits. Any other
  * transaction of that connection can then block the database, and the database cannot be deleted.
  */
-import { tables } from '../store.ts';
-import { request } from './records.ts';
+import { DiskError } from '../../error.ts';
 
-/** Whether this is Safari's engine. Chromium has its name too. */
+/** How long a deletion waits for other connections. A reader in another tab closes its own sooner. */
+export const DELETION_PATIENCE_MS = 10_000;
+
+/** Whether this is Safari's engine. A Chromium that gives itself that name is not. */
 export function isWebKit(): boolean {
-  const agent = typeof navigator === 'undefined' ? '' : navigator.userAgent;
-  return agent.includes('AppleWebKit/') && !agent.includes('Chrome/');
+  if (typeof navigator === 'undefined' || 'userAgentData' in navigator) return false;
+  return navigator.userAgent.includes('AppleWebKit/') && !navigator.userAgent.includes('Chrome/');
 }
 
 /** Keeps a connection to one transaction at a time. */
@@ -26,42 +28,19 @@ export class TransactionQueue {
 
   /** Notes a transaction of the running work. A read has its result before its transaction ends. */
   track(transaction: IDBTransaction): void {
-    this.#ended = endOf(transaction);
+    this.#ended = new Promise((resolve) => {
+      transaction.addEventListener('complete', resolve);
+      transaction.addEventListener('abort', resolve);
+    });
   }
 }
 
-/** Removes all records of a disk, which takes the place of deleting its database. */
-export async function clearDatabase(database: IDBDatabase): Promise<void> {
-  const transaction = database.transaction([...tables], 'readwrite', { durability: 'strict' });
-  for (const table of tables) transaction.objectStore(table).clear();
-  if ((await endOf(transaction)).type === 'abort') throw transaction.error ?? new Error('aborted');
-}
-
-/** Whether a disk's database has no records, or is gone. One that cannot be read is not cleared. */
-export async function isCleared(name: string): Promise<boolean> {
-  const opening = indexedDB.open(name);
-  let isGone = false;
-  opening.onupgradeneeded = () => {
-    isGone = true;
-    opening.transaction?.abort();
-  };
-  try {
-    const database = await request(opening);
-    try {
-      const transaction = database.transaction([...tables], 'readonly');
-      const firsts = tables.map((table) => request(transaction.objectStore(table).openKeyCursor()));
-      return (await Promise.all(firsts)).every((first) => first === null);
-    } finally {
-      database.close();
-    }
-  } catch {
-    return isGone;
-  }
-}
-
-function endOf(transaction: IDBTransaction): Promise<Event> {
-  return new Promise((resolve) => {
-    transaction.addEventListener('complete', resolve);
-    transaction.addEventListener('abort', resolve);
-  });
+/** Waits for a disk's deletion, but fails with EBUSY if a leaked connection blocks it. It cannot be cancelled. */
+export function unlessBlocked(deletion: Promise<void>, name: string): Promise<void> {
+  const { promise, reject } = Promise.withResolvers<never>();
+  const message = `disk "${name}" cannot be deleted, because WebKit keeps it open for a node that was killed; restart the browser, and delete it again`;
+  // oxlint-disable-next-line no-restricted-globals -- IndexedDB's events come in real time too.
+  const timer = setTimeout(() => reject(new DiskError('EBUSY', message)), DELETION_PATIENCE_MS);
+  // oxlint-disable-next-line no-restricted-globals -- The same timer.
+  return Promise.race([deletion, promise]).finally(() => clearTimeout(timer));
 }
