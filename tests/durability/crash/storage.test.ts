@@ -117,27 +117,23 @@ test(`${name}: a damaged write-ahead log is refused, reported and salvaged`, asy
   await writer.printed(/^synced 200$/m);
   await writer.kill('worker');
 
-  // It flips a bit in each record. The worker may have the file open for a moment longer.
+  // It flips a bit in each record. The calls of `waitForFunction` can overlap, and would flip it back.
   await page.bringToFront();
-  await page.waitForFunction(
-    async (directory) => {
-      const logs = await (await navigator.storage.getDirectory()).getDirectoryHandle(directory);
-      for await (const file of logs.keys()) {
-        const handle = await logs.getFileHandle(file);
-        if ((await handle.getFile()).size === 0) continue;
-        const stream = await handle
-          .createWritable({ keepExistingData: true })
-          .catch(() => undefined);
-        if (stream === undefined) return false;
-        const bytes = await (await handle.getFile()).bytes();
-        await stream.write(bytes.map((byte, at) => (at > 8192 && at % 64 === 0 ? byte ^ 1 : byte)));
-        await stream.close();
-      }
-      return true;
-    },
-    { polling: 100 },
-    LOG_DIRECTORY,
-  );
+  await page.evaluate(async (directory) => {
+    const logs = await (await navigator.storage.getDirectory()).getDirectoryHandle(directory);
+    for await (const file of logs.keys()) {
+      const handle = await logs.getFileHandle(file);
+      if ((await handle.getFile()).size === 0) continue;
+      const open = () => handle.createWritable({ keepExistingData: true }).catch(() => undefined);
+      let stream: FileSystemWritableFileStream | undefined;
+      // The worker may have the file open for a moment longer.
+      while ((stream = await open()) === undefined)
+        await new Promise((resolve) => setTimeout(resolve, 100));
+      const bytes = await (await handle.getFile()).bytes();
+      await stream.write(bytes.map((byte, at) => (at > 8192 && at % 64 === 0 ? byte ^ 1 : byte)));
+      await stream.close();
+    }
+  }, LOG_DIRECTORY);
   assert.match((await (await records('check')).ended).message, /lost.*backtab disk export/);
 
   const reports = await page.evaluate(async (url) => {
