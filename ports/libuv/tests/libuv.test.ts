@@ -1,8 +1,10 @@
 /** libuv's own tests, in Node.js. Its runner starts each test and its helpers as processes. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
+import { listen } from '../../../cli/src/common/http/listen.ts';
 import {
   drivers,
   root,
@@ -33,7 +35,23 @@ const failing: Record<string, string> = {
 };
 
 /** The tests that need a route to the Internet. */
-const online = ['tcp_connect_timeout', 'udp_send_hang_loop'];
+const online = ['udp_send_hang_loop'];
+
+/** The tests that need an address that never answers. Without a route, `connect` would race with their timers. */
+const unanswered: Record<string, string> = {
+  tcp_close_while_connecting: '1.2.3.4:9123',
+  tcp_connect_timeout: '8.8.8.8:9999',
+};
+
+/** Starts a gateway that answers nothing and forwards nothing, and resolves to its URL. */
+async function silentGateway(t: TestContext): Promise<string> {
+  const server = createServer((socket) => {
+    socket.on('error', () => undefined);
+    t.after(() => socket.destroy());
+  });
+  t.after(() => server.close());
+  return `ws://127.0.0.1:${await listen(server, 0, '127.0.0.1')}/`;
+}
 
 async function makeDisk(): Promise<MemoryStore> {
   const store = new MemoryStore();
@@ -54,13 +72,16 @@ test("libuv's tests pass", async (t) => {
   await runOk(drivers.cc, [join(import.meta.dirname, '../launch.c'), '-o', launcher]);
   // The runner's own limit is 5 s for most tests.
   const env = { UV_TEST_TIMEOUT_MULTIPLIER: '20' };
+  const gateway = await silentGateway(t);
   const run = async (name: string) => {
     // Multicast needs a network, and the loopback interface alone is none.
     const medium = {
       carrier: new MemoryCarrier(testHost),
       locks: new MemoryLocks(testHost).holder(),
     };
-    const stack = await Stack.create({ host: testHost, network: 'libuv', ...medium });
+    const address = unanswered[name];
+    const outside = address === undefined ? undefined : { gateway, connect: [address] };
+    const stack = await Stack.create({ host: testHost, network: 'libuv', outside, ...medium });
     const options = { args: [name], env, sockets: createSockets(stack) };
     return runProgram(launcher, options, await makeDisk()).finally(() => stack.close('exit'));
   };
