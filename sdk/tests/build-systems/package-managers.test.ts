@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { assumption } from '../../../tests/support/assumption.ts';
-import { root } from '../../../tests/support/sdk.ts';
+import { root, runOk } from '../../../tests/support/sdk.ts';
 import { heading, newest, Project, setups } from './support.ts';
 
 const sources = {
@@ -38,7 +38,9 @@ function ownToolchain(project: Project): (release: number) => Promise<void> {
   project.env['BACKTAB_TOOLCHAIN'] = to;
   return async (release) => {
     project.write({ 'toolchain/runtime/include/release.h': `#define RELEASE ${release}` });
-    await project.run(join(root, 'backtab'), 'setup', 'toolchain');
+    // The checkout needs a newer CMake than its projects do.
+    const env = { ...project.env, PATH: process.env['PATH'] };
+    await runOk(join(root, 'backtab'), ['setup', 'toolchain'], { cwd: project.cwd, env });
   };
 }
 
