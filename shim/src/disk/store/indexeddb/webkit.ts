@@ -2,6 +2,7 @@
  * WebKit never closes the connection of a worker that ends while a transaction commits. Any other
  * transaction of that connection can then block the database, and the database cannot be deleted.
  */
+import { Turns } from '../../../turns.ts';
 import { DiskError } from '../../error.ts';
 
 /** How long a deletion waits for other connections. A reader in another tab closes its own sooner. */
@@ -15,15 +16,15 @@ export function isWebKit(): boolean {
 
 /** Keeps a connection to one transaction at a time. */
 export class TransactionQueue {
-  #tail: Promise<unknown> = Promise.resolve();
+  readonly #turns = new Turns();
   #ended: Promise<unknown> | undefined;
 
   /** Calls `work` when all earlier work and its transactions have ended. */
   run<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#tail.then(work);
-    const ended = (): unknown => this.#ended;
-    this.#tail = result.then(ended, ended);
-    return result;
+    return this.#turns.take(async () => {
+      await this.#ended;
+      return work();
+    });
   }
 
   /** Notes a transaction of the running work. A read has its result before its transaction ends. */
