@@ -109,7 +109,7 @@ static void PutParts(Output *output, const Style *style, const char *parts, cons
 }
 
 static void PutDate(Output *output, Style style, const struct tm *time) {
-  const bool pads_year = style.padding == '+' || (!__glibc_behavior && style.padding != '_');
+  const bool pads_year = style.padding == '+' || !__glibc_behavior;
   if (style.width == 0 || !pads_year) return PutParts(output, &style, "Y-m-d", time);
   style.width = style.width > 6 ? style.width - 6 : 1;
   PutConversion(output, style, 'Y', time);

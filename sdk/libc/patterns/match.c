@@ -106,9 +106,10 @@ static bool IsInRange(const struct Matcher *matcher, wint_t letter, wint_t low, 
   return !__glibc_behavior && ((low <= lower && lower <= high) || (low <= upper && upper <= high));
 }
 
-// Removes one element of a set, and compares `letter` with it.
+// Removes one element of a set, and compares `letter` with it. `is_known` says that an earlier
+// element has it.
 static enum Verdict TakeElement(const struct Matcher *matcher, struct Span *set, wint_t letter,
-                                bool escapes) {
+                                bool escapes, bool is_known) {
   wctype_t class = 0;
   wint_t low = 0;
   bool found = false;
@@ -128,7 +129,10 @@ static enum Verdict TakeElement(const struct Matcher *matcher, struct Span *set,
     if (low == kNoLetter) return kMalformed;
     if (set->end - set->at >= 2 && set->at[0] == '-' && set->at[1] != ']') {
       ++set->at;
-      const wint_t high = TakeEndpoint(matcher, set, escapes);
+      // A class that ends a range stays an element. glibc takes it apart until it has a member.
+      struct Span rest = *set;
+      const bool keeps_class = (is_known || !__glibc_behavior) && TakeClass(&rest, &class);
+      const wint_t high = keeps_class ? '[' : TakeEndpoint(matcher, set, escapes);
       if (high == kNoLetter) return kMalformed;
       found = IsInRange(matcher, letter, low, high) || (!__glibc_behavior && letter == low);
     } else {
@@ -151,7 +155,7 @@ static enum Verdict ReadSet(const struct Matcher *matcher, struct Span *pattern,
       if (verdict == kMalformed) return kMalformed;
       return (verdict == kMember) != negated ? kMember : kNotMember;
     }
-    const enum Verdict element = TakeElement(matcher, &set, letter, escapes);
+    const enum Verdict element = TakeElement(matcher, &set, letter, escapes, verdict == kMember);
     if (verdict == kNotMember && (element == kMember || __glibc_behavior)) verdict = element;
   }
   return verdict == kMalformed ? kMalformed : kUnclosed;

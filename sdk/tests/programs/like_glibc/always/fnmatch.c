@@ -32,6 +32,10 @@ int main(void) {
     setlocale(LC_ALL, "C.UTF-8");
   }
 
+  // A class cannot end a range, so its bracket does not close the set.
+  printf("%d %d\n", fnmatch("[[:alnum:]_-[:space:]]", "a", 0),
+         fnmatch("[[:alnum:]_-[:space:]]", "a]", 0));
+
   // Backtracking over every star would not end.
   static char text[2000];
   memset(text, 'a', sizeof text - 1);

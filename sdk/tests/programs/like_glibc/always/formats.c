@@ -40,6 +40,12 @@ static void ShowTime(const char *text, const char *format) {
   printf("%s %ld '%s'\n", shown, time.tm_gmtoff, rest ? rest : "no match");
 }
 
+static void PadLongYear(void) {
+  char shown[100];
+  strftime(shown, sizeof shown, "%_1F|%_14F", &(struct tm){.tm_year = 12345 - 1900, .tm_mday = 1});
+  puts(shown);
+}
+
 static void ScanFewerCharactersThanBytes(void) {
   setlocale(LC_ALL, "C.UTF-8");
   wchar_t text[2] = {0};
@@ -61,5 +67,6 @@ int main(void) {
   ShowTime("1/2/2003 930", "%-m/%-d/%Y %H%M");
   // NOLINTNEXTLINE(bugprone-unsafe-functions)
   printf("%s", asctime(&(struct tm){.tm_year = 20000, .tm_wday = 9}));
+  PadLongYear();
   ScanFewerCharactersThanBytes();
 }
