@@ -870,8 +870,9 @@ const ofPackages = [
       ...{ part: 'libraries', needs, setup: ['gallery', 'grpc'], package: 'backtab' },
       ...{ ports: ['libuv', 'openssl', 'zlib'], cores: 2, seconds: 700 },
     },
-    release('tests/linux/libraries/!(probes|cmake-4)', KERNEL),
+    release('tests/linux/libraries/!(probes|cmake-4|boost)', KERNEL),
   ),
+  node('boost', { needs, ports: ['boost'] }, release('tests/linux/libraries/boost', 'sdk/cmake')),
   node(
     'cmake-4',
     {

@@ -22,4 +22,20 @@ build() {
   # Boost.Log's namespace would depend on whether a program expects the shared library.
   echo '#define v2s_mt_posix v2_mt_posix' >>"$stage/include/boost/config/stdlib/libcpp.hpp"
   make -f "$port/libraries.mk" "port=$port" "stage=$stage"
+  install_cmake_package
+}
+
+# A project for CMake 3.30 or later finds Boost only through these files.
+install_cmake_package() {
+  local version=1.74.0 archive name folder
+  mkdir -p "$stage/lib/cmake"
+  cp -r "$unpacked"/libboost1.74-dev/usr/lib/*/cmake/Boost-$version "$stage/lib/cmake"
+  for archive in "$stage"/lib/libboost_*.a libboost_headers.a; do
+    name=$(basename "$archive" .a)
+    name=${name#lib}
+    folder=$stage/lib/cmake/$name-$version
+    mkdir "$folder"
+    cp "$port/component-config.cmake" "$folder/$name-config.cmake"
+    cp "$stage/lib/cmake/Boost-$version/BoostConfigVersion.cmake" "$folder/$name-config-version.cmake"
+  done
 }
