@@ -219,8 +219,13 @@ test(`${server}: a full disk is read through a copy, and replaced by a smaller o
 
   await tab.reload();
   tab = await join(site, tab, false);
-  const restart = await run(tab, `return failure((async () => { ${START} await db.stop(); })())`);
-  assert.match(String(restart), /^no error$|no space left[^]*from: openDisk\('db'\)/);
+  const restart = await run(tab, `return failure((async () => { ${START} })())`);
+  if (restart === 'no error') {
+    // The recovery can fit, and leave no room for the shutdown.
+    assert.match(String(await run(tab, 'return failure(db.stop())')), /^no error$|no space left/);
+  } else {
+    assert.match(String(restart), /no space left[^]*from: openDisk\('db'\)/);
+  }
   const found = await run(
     tab,
     `disk = openDisk('db', { network: net }); db = await start({ ...options, from: disk }); return count()`,
