@@ -13,8 +13,9 @@ example="{ site: { 'index.html': 'Hello' } }"
 build() {
   # A static build of lighttpd takes the list of its modules from this file.
   printf 'PLUGIN_INIT(mod_%s)\n' rewrite redirect access indexfile staticfile >plugin-static.h
+  # Its parser generator, which runs on this machine, is not valid in C23.
   meson setup backtab-build --buildtype=plain --wrap-mode=nodownload -Dbuild_static=true \
-    -Dwith_zlib=disabled "-Dc_args=$CFLAGS -I.."
+    -Dwith_zlib=disabled -Dbuild.c_std=gnu17 "-Dc_args=$CFLAGS -I.."
 }
 
 programs() {
