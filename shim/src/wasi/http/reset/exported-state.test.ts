@@ -83,3 +83,8 @@ for (const seed of testSeeds(2)) {
     }
   });
 }
+
+test('a module with a malformed count of exports stays as it is', () => {
+  const module = Uint8Array.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 7, 1, 0x80]);
+  assert.equal(withExportedState(module), module);
+});

@@ -25,7 +25,11 @@ const ALL_PAGES = 65536;
  * @returns the module as it is if it has other state, or is malformed
  */
 export function withExportedState(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
-  const exports = unlessMalformed(() => stateOf(bytes))?.map(([kind, index], number) => [
+  return unlessMalformed(() => exportState(bytes)) ?? bytes;
+}
+
+function exportState(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
+  const exports = stateOf(bytes)?.map(([kind, index], number) => [
     ...name(`${STATE}-${number}`),
     ...[kind, ...unsigned(index)],
   ]);
