@@ -28,11 +28,17 @@ build() {
 # A project for CMake 3.30 or later finds Boost only through these files.
 install_cmake_package() {
   local version=1.74.0 archive name folder
+  local config=$stage/lib/cmake/Boost-$version/BoostConfig.cmake
   mkdir -p "$stage/lib/cmake"
   cp -r "$unpacked"/libboost1.74-dev/usr/lib/*/cmake/Boost-$version "$stage/lib/cmake"
-  # Older projects keep the module FindBoost, whose variables differ: Boost_VERSION can be 107400.
-  sed -i '1i if(CMAKE_PARENT_LIST_FILE MATCHES "/FindBoost.cmake$")\n  set(Boost_FOUND FALSE)\n  return()\nendif()' \
-    "$stage/lib/cmake/Boost-$version/BoostConfig.cmake"
+  cat - "$config" >config.cmake <<'EOF'
+# Older projects keep the module FindBoost, whose variables differ: Boost_VERSION can be 107400.
+if(CMAKE_PARENT_LIST_FILE MATCHES "/FindBoost.cmake$")
+  set(Boost_FOUND FALSE)
+  return()
+endif()
+EOF
+  mv config.cmake "$config"
   for archive in "$stage"/lib/libboost_*.a libboost_headers.a; do
     name=$(basename "$archive" .a)
     name=${name#lib}
