@@ -18,7 +18,7 @@ build() {
   configure --disable-tcl --disable-readline --disable-load-extension
   make lib_install sqlite3.pc shell.c "OPTS=${options[*]/#/-D}"
   # shellcheck disable=SC2086
-  "$CC" $CFLAGS -I. -c "$port/omitted.c"
+  "$CC" $CFLAGS -I. -c "$ports/sqlite/omitted.c"
   "$AR" rs "$stage/lib/libsqlite3.a" omitted.o
   cp sqlite3.h sqlite3ext.h "$stage/include"
   cp sqlite3.pc "$stage/lib/pkgconfig"
