@@ -38,6 +38,14 @@ const linkSteps = 'sdk/link';
 const html = 'cli/src/browser/page/index.html';
 const jco = 'node_modules/@bytecodealliance/jco-transpile';
 
+/** jco's own version mounts the host's files, and looks for its modules in the layout of its package. */
+const TOOL_IMPORTS = `
+  import { readFile } from 'node:fs/promises';
+  import { WASIShim } from '@bytecodealliance/preview2-shim/instantiation';
+  export const createToolImports = () => new WASIShim().getImportObject();
+  export const compileCoreModule = async ({ pathname }) =>
+    WebAssembly.compile(await readFile(new URL(pathname.split('/').at(-1), import.meta.url)));`;
+
 /**
  * jco's tools only compute, so they get the small implementation of WASI, for pages: the one for Node
  * starts a thread and needs a native module.
@@ -46,8 +54,11 @@ const jco = 'node_modules/@bytecodealliance/jco-transpile';
  */
 const wasiForJco = {
   name: 'wasi-for-jco',
-  setup({ onResolve, resolve }) {
-    onResolve({ filter: /^@bytecodealliance\/preview2-shim\// }, async (args) => {
+  setup({ onLoad, onResolve, resolve }) {
+    onLoad({ filter: /jco-transpile[\\/]dist[\\/]tool-imports\.js$/ }, () => ({
+      contents: TOOL_IMPORTS,
+    }));
+    onResolve({ filter: /^@bytecodealliance\/preview2-shim(\/|$)/ }, async (args) => {
       if (args.pluginData === wasiForJco) return undefined;
       const { kind, resolveDir } = args;
       const { path, errors } = await resolve(args.path, {

@@ -87,6 +87,17 @@ test('the packed npm package holds its modules and its types, and nothing else',
   execFileSync(process.execPath, [tsc, '-p', directory], { stdio: 'inherit' });
 });
 
+test("the bundled tool has the files of its encoder, which a checkout's toolchain never loads", (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'backtab-package-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'core.wasm'), '\0asm\x01\0\0\0');
+  const step = join(root, 'build/cli/link/component.mjs');
+  execFileSync(process.execPath, [step, 'core.wasm', 'component.wasm'], { cwd: directory });
+  assert.ok(
+    readFileSync(join(directory, 'component.wasm'), 'latin1').startsWith('\0asm\r\0\x01\0'),
+  );
+});
+
 test('the package backtab holds the manual, and every file to which its README links', () => {
   const args = ['pack', '--dry-run', '--json', '--silent', '--ignore-scripts'];
   const listing = execFileSync('npm', args, { cwd: root, encoding: 'utf8' });
