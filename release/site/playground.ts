@@ -169,8 +169,8 @@ await bundle({
   // The component encoder imports these only in Node.js.
   external: ['node:*'],
 });
-for (const name of ['wasm-tools.core.wasm', 'wasm-tools.core2.wasm']) {
-  fs.cpSync(`node_modules/@bytecodealliance/jco-transpile/vendor/${name}`, join(output, name));
-}
+const encoder = 'node_modules/@bytecodealliance/jco-transpile/vendor';
+for (const name of fs.globSync('wasm-tools.*wasm', { cwd: encoder }))
+  fs.cpSync(join(encoder, name), join(output, name));
 const manifest: Manifest = { llvm: publish('llvm', llvm), files: publish('files', archive) };
 fs.writeFileSync(join(output, 'manifest.json'), JSON.stringify(manifest));
