@@ -165,7 +165,7 @@ suite('a page from a bundler', () => {
     assert.equal(
       await load(alone),
       `cannot load the worker script ${alone}worker.js (HTTP 404): serve the package's worker.js, ` +
-        'and pass its URL as the option workerUrl',
+        'and pass its URL as the option workerUrl, or reload the page if the site has changed',
     );
     const elsewhere = `${dist}/worker.js`;
     assert.equal(await load(`${alone}?worker=${elsewhere}`), 'hello');
