@@ -177,7 +177,7 @@ suite('a page from a bundler', () => {
     );
     assert.match(
       await load(`${alone}?archive`),
-      /serve the package's wasi-archive\.js next to its worker\.js$/,
+      /serve the package's wasi-archive\.js next to its worker\.js, or reload the page if the site has changed$/,
     );
     // It finds the files next to the package's index.js, though.
     write(
