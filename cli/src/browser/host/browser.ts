@@ -1,5 +1,6 @@
 import { launch, TargetType, type Browser, type Page } from 'puppeteer-core';
 import { browserEnvironment, type BrowserName } from '../browsers.ts';
+import { awaitRestoredPreferences } from './firefox-preferences.ts';
 import { backendFlags } from './indexeddb-backend.ts';
 import { sandboxProblem } from './sandbox.ts';
 import { messageOf, ToolError } from '../../../../builder/errors.ts';
@@ -72,6 +73,7 @@ export async function launchBrowser(options: LaunchOptions): Promise<Browser> {
     const extraPrefsFirefox = options.headful
       ? firefoxPreferences
       : { ...firefoxPreferences, ...unseenFirefoxPreferences };
+    await awaitRestoredPreferences(options.directory);
     return launch({ ...common, browser: 'firefox', extraPrefsFirefox });
   }
   // Chromium refuses to run its sandbox as root.
