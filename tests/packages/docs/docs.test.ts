@@ -61,7 +61,8 @@ test('each step is that of one block', () => {
   for (const [page, ofPage] of Object.entries(steps)) {
     for (const beginning of Object.keys(ofPage)) {
       const { language, file } = blockOf(page, beginning);
-      assert(language === 'sh' || file !== undefined, `${page}: ${beginning}`);
+      // A fragment of C needs a step that completes it.
+      assert(['sh', 'c'].includes(language) || file !== undefined, `${page}: ${beginning}`);
     }
   }
 });
