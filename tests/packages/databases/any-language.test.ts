@@ -26,6 +26,7 @@ const SET_CLOCK = '/clock/set?time=2031-06-01';
 
 /** The conftest.py of 0.3.0 did not keep what fixtures of a wider scope create. */
 const keepsFixtures = !edition || blocks.some(({ text }) => text.includes('/seed'));
+const DISCARDED = /backtab: postgres-18: the first reset of a lease discarded writes/;
 
 const python = `import os, psycopg2, pytest
 URL = os.environ["DATABASE_URL"]
@@ -154,7 +155,9 @@ for (const [name, { files = {}, variables = '', flags = '', prints }] of shown) 
     }
     const printed = await runOffline(directory, `${variables} ${command.text.trim()} ${flags}`);
     assert.match(printed, prints);
-    assert.doesNotMatch(printed, /warning: |backtab: /);
+    const isLossy = name === 'pytest' && !keepsFixtures;
+    assert.equal(DISCARDED.test(printed), isLossy, printed);
+    assert.doesNotMatch(printed.replace(DISCARDED, ''), /warning: |backtab: /);
   });
 }
 
