@@ -41,6 +41,8 @@ write(
   'src/Visits.jsx',
   blockOf(GUIDE, "import { start } from '@backtab/postgres-18';\nimport { useEffect").text,
 );
+/** The component of 0.3.0 counted with a sequence, which a reload can advance by 32. */
+const afterReload = read('src/Visits.jsx').includes('serial') ? [2, 34] : [2];
 write('src/guide.jsx', read('src/main.jsx').replaceAll('App', 'Visits'));
 write('guide.html', read('index.html').replace('main.jsx', 'guide.jsx'));
 
@@ -127,8 +129,11 @@ for (const name of browserNames) {
       const url = `${await serveWithVite(t, 'node_modules/vite', cwd)}guide.html`;
       const first = await open(t, url, 'Visit 1');
       await first.reload();
-      await shows(first, 'Visit 2');
-      await open(t, url, 'Visit 3');
+      await shows(first, 'Visit ');
+      const text = await first.evaluate(() => document.body.innerText);
+      const visit = Number(/Visit (\d+)/.exec(text)?.[1]);
+      assert(afterReload.includes(visit), text);
+      await open(t, url, `Visit ${visit + 1}`);
     });
 
     test("the guide's page runs from a CDN, and reports an HTML page in place of a script", async (t) => {
