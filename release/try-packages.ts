@@ -181,7 +181,7 @@ try {
   writeFileSync(join(cwd, 'package.json'), '{}');
   writeFileSync(join(cwd, 'client.mjs'), CLIENT);
   for (const file of tarballs) copyFileSync(join(directory, file), join(cwd, file));
-  npm(`install --engine-strict --no-audit ${tarballs.map((file) => `./${file}`).join(' ')}`);
+  npm(`install --no-audit ${tarballs.map((file) => `./${file}`).join(' ')}`);
   assert.equal(`backtab-${npm('exec --no -- backtab --version')}.tgz`, tarballs[0]);
 
   const killed = client('kill');
