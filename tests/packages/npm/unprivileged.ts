@@ -13,7 +13,7 @@ const isRoot = process.getuid?.() === 0;
 export class UnprivilegedProject extends Project {
   readonly home = join(this.directory, 'home');
   readonly cwd = join(this.home, 'my project');
-  readonly #path = ['/usr/bin', '/bin'];
+  readonly #path = ['/usr/local/bin', '/usr/bin', '/bin'];
 
   /** Gives the user the home, the packages and these components of sdk/setup.sh. */
   async setUp(...components: string[]): Promise<void> {
