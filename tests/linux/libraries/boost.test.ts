@@ -12,6 +12,9 @@ int main() {
   return !boost::filesystem::create_directories("/a/b");
 }`;
 
+const GZIP = `#include <boost/iostreams/filter/gzip.hpp>
+int main() { boost::iostreams::gzip_compressor compressor; }`;
+
 const project = (version: string): string => `cmake_minimum_required(VERSION ${version})
 project(user CXX)
 find_package(Boost 1.70 REQUIRED)
@@ -30,6 +33,10 @@ target_link_libraries(variables \${Boost_LIBRARIES})
 if(NOT EXISTS "\${Boost_INCLUDE_DIRS}/boost/version.hpp")
   message(FATAL_ERROR "no headers in \${Boost_INCLUDE_DIRS}")
 endif()
+# A dependency may ask for the package after the project has used the module.
+find_package(Boost CONFIG REQUIRED COMPONENTS iostreams)
+add_executable(gzip gzip.cc)
+target_link_libraries(gzip Boost::iostreams)
 `;
 
 for (const version of ['3.10', '3.30']) {
@@ -39,10 +46,11 @@ for (const version of ['3.10', '3.30']) {
     const backtab = (...args: string[]) => runOk(join(root, 'backtab'), args, { cwd, env });
     writeFileSync(join(cwd, 'CMakeLists.txt'), project(version));
     writeFileSync(join(cwd, 'main.cc'), SOURCE);
+    writeFileSync(join(cwd, 'gzip.cc'), GZIP);
     await backtab('port', 'add', 'boost');
     await backtab('cmake', '-S', '.', '-B', 'build');
     await backtab('cmake', '--build', 'build');
-    for (const program of ['targets', 'variables']) {
+    for (const program of ['targets', 'variables', 'gzip']) {
       const { outcome, stderr } = await runProgram(join(cwd, 'build', `${program}.wasm`));
       assert.deepEqual(outcome, { kind: 'exit', status: 0 }, stderr);
     }
