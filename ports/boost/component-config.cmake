@@ -12,8 +12,8 @@ function(_backtab_import_boost)
     set_property(TARGET Boost::headers PROPERTY INTERFACE_INCLUDE_DIRECTORIES "${prefix}/include")
   endif()
 
-  # Projects rely on these, which CMake's module FindBoost or a shared library would add.
-  set(iostreams_needs Boost::regex z)
+  # Projects rely on these, which CMake's module FindBoost adds.
+  set(iostreams_needs Boost::regex)
   set(log_needs Boost::log_setup Boost::filesystem Boost::thread Boost::regex)
   set(thread_needs Boost::chrono Boost::date_time Boost::atomic)
   set(timer_needs Boost::chrono)
