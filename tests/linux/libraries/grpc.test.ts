@@ -11,6 +11,9 @@ import { Tool } from '../../support/tool.ts';
 import { browserSetting } from '../../support/settings.ts';
 import { buildProject, unpackSource, vendored } from './vendoring.ts';
 
+// c-ares 1.18 asks for CMake 3.1, which CMake 4 refuses.
+process.env['CMAKE_POLICY_VERSION_MINIMUM'] = '3.5';
+
 const submodules = {
   'abseil-cpp': 'abseil',
   'cares/cares': 'c-ares/bookworm',

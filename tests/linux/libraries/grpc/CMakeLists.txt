@@ -7,8 +7,6 @@ set(gRPC_SSL_PROVIDER package CACHE STRING "")
 set(gRPC_ZLIB_PROVIDER package CACHE STRING "")
 # RE2 always exports its targets, which depend on these.
 set(ABSL_ENABLE_INSTALL ON CACHE BOOL "")
-# c-ares 1.18 asks for CMake 3.1, which CMake 4 refuses.
-set(CMAKE_POLICY_VERSION_MINIMUM 3.5)
 add_subdirectory(${GRPC_SOURCE} grpc EXCLUDE_FROM_ALL)
 
 # These halve the build's time. This gRPC is also older than its Abseil, so that on any system
