@@ -85,7 +85,9 @@ const seeded = { db: { seed: 'db.snapshot' } };
 
 for (const front of [bare, proxied]) {
   test(`in Node.js, a killed server restarts with its data and URL, ${front.title}`, async () => {
-    await using stack = await up(await write('plain.json', front, seeded));
+    // A disk that exists ignores the seed, so each test has its own.
+    const db = { ...seeded.db, disk: `db-${front.node}` };
+    await using stack = await up(await write('plain.json', front, { db }));
     const visit = async (init?: RequestInit) =>
       (await network(stack.network).fetch(`http://${front.node}:${front.port}/`, init)).text();
     assert.match(await visit({ method: 'POST', body: 'entry=New' }), /New<li>From the seed/);

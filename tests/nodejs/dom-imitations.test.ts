@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { tarballOf } from '../../release/servers/packed.ts';
 import { Project } from '../packages/npm/project.ts';
 import { runOk } from '../support/sdk.ts';
 
@@ -23,7 +24,7 @@ const files = {
 before(async () => {
   const jest = ['jest@30.5.2', 'jest-environment-jsdom@30.5.2'];
   const happyDom = ['happy-dom@21.0.4', '@happy-dom/jest-environment@21.0.4'];
-  await project.install(await project.pack('shim'), ...jest, ...happyDom, 'vitest@5.1.2');
+  await project.install(await tarballOf('backtab'), ...jest, ...happyDom, 'vitest@5.1.2');
   copyFileSync(
     join(import.meta.dirname, 'dom-imitations.cjs'),
     join(project.directory, 'cases.cjs'),
