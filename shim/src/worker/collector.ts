@@ -13,8 +13,13 @@ const PAUSE_MS = 100;
  * might compute for hours without letting a timer run.
  */
 const LONG_LIFE_MS = 100;
-const QUICK_ATTEMPTS = 10;
-const QUICK_PAUSE_MS = 2;
+const QUICK_ATTEMPTS = 15;
+
+/**
+ * Each quick attempt waits this much longer than the last. Chromium may keep an ended node for 50 ms, or twice
+ * that on a busy machine, however often it collects meanwhile.
+ */
+const QUICK_STEP_MS = 2;
 
 /** V8 usually needs one or two. */
 const ATTEMPTS = 10;
@@ -60,7 +65,8 @@ export class Collector {
   #attempt(token: symbol, left: number): void {
     const isQuick = left > ATTEMPTS;
     if (!isQuick) this.#stopWaitingFor(token);
-    this.#clock.after(isQuick ? QUICK_PAUSE_MS : PAUSE_MS, () => {
+    const step = ATTEMPTS + QUICK_ATTEMPTS - left + 1;
+    this.#clock.after(isQuick ? step * QUICK_STEP_MS : PAUSE_MS, () => {
       if (!this.#remaining.has(token)) return;
       if (left > 0 && applyPressure(PRESSURE_BYTES) !== undefined) {
         this.#attempt(token, left - 1);
