@@ -9,8 +9,9 @@ import { PACKAGE } from '../../support/spawned.ts';
 
 /** Builds resident.c, and returns the program's path for pages. */
 export async function build(name: string, ...flags: string[]): Promise<string> {
-  const path = `/build/tests/workers/${name}-${process.pid}.wasm`;
-  mkdirSync(join(root, 'build/tests/workers'), { recursive: true });
+  // Not in build/tests, where a new file would make a release repeat the tests that have passed.
+  const path = `/build/workers/${name}-${process.pid}.wasm`;
+  mkdirSync(join(root, 'build/workers'), { recursive: true });
   const source = join(import.meta.dirname, 'resident.c');
   await runOk(drivers.cc, ['-O2', ...flags, source, '-o', join(root, path)]);
   return path;
