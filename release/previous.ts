@@ -77,11 +77,11 @@ const applications = madeBy(
 export const previousApplications = (): Promise<string> => applications.make();
 
 /** The release beside which `make bench` measures the start of a test run. */
-export const TESTS_BASELINE = 'e8b1e9a';
+export const TESTS_BASELINE = '0.3.0';
 
 /** Only its JavaScript, which takes seconds to build. The package gets the list of its files from `./assets.js`. */
 const testRuntime = madeBy(
-  TESTS_BASELINE,
+  'e8b1e9a',
   `ln -s "$CHECKOUT/node_modules" node_modules
   PATH="$PWD/node_modules/.bin:$PATH"
   node shim/generate/main.ts
