@@ -42,6 +42,7 @@ using bench::Milliseconds;
 constexpr size_t kFileSize = 1 << 20;
 constexpr size_t kPieceSize = 64 << 10;
 constexpr int kDirectorySize = 100;
+constexpr uint64_t kWaitingCloses = 100;
 
 void Require(bool success, const char* what) {
   if (success) return;
@@ -100,10 +101,13 @@ void MeasureCalls() {
   Measure("stat", [&](uint64_t) { Require(stat("data", &status) == 0, "stat"); });
   close(file);
   Measure("open+close", [](uint64_t) { close(Open("data", O_RDONLY)); });
-  Measure("create+unlink", [](uint64_t) {
+  const auto create_and_unlink = [](uint64_t) {
     close(Open("short-lived", O_RDWR | O_CREAT | O_EXCL));
     Require(unlink("short-lived") == 0, "unlink");
-  });
+  };
+  // The first closes wait for storage, and Measure would size its runs by them.
+  bench::Time(kWaitingCloses, create_and_unlink);
+  Measure("create+unlink", create_and_unlink);
   Measure("rename", [](uint64_t i) {
     Require((i % 2 == 0 ? rename("data", "other") : rename("other", "data")) == 0, "rename");
   });
