@@ -20,8 +20,6 @@ constexpr size_t kMaxLoggedReads = 64;
 constexpr size_t kWatchedKeyBytes = 100;
 // Replies are joined up to this size.
 constexpr size_t kMaxJoinedBytes = 2 << 20;
-// The buffer that an idle connection keeps.
-constexpr size_t kKeptCapacity = 256;
 // The most that a length takes in an entry, and a header without watched keys.
 constexpr size_t kLengthBytes = 5;
 constexpr size_t kHeaderBytes = 64;

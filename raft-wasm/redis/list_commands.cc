@@ -64,7 +64,8 @@ void Pop(const Call& call, bool left) {
   const List* list;
   if (!call.Get(call[1], &list)) return;
   if (list == nullptr) return counted ? call.reply->NullArray() : call.reply->Null();
-  const size_t taken = std::min<uint64_t>(static_cast<uint64_t>(count), list->size());
+  const auto taken =
+      static_cast<size_t>(std::min<uint64_t>(static_cast<uint64_t>(count), list->size()));
   if (taken > 0) {
     const uint64_t bytes = MostReplyBytes(*list, left, taken);
     if (!call.MayTake(bytes)) return;
@@ -259,7 +260,9 @@ void LPos(const Call& call) {
   int64_t skipped = backwards ? -(rank + 1) : rank - 1;
   const size_t size = list == nullptr ? 0 : list->size();
   const size_t compared =
-      max_compared == 0 ? size : std::min<uint64_t>(static_cast<uint64_t>(max_compared), size);
+      max_compared == 0
+          ? size
+          : static_cast<size_t>(std::min<uint64_t>(static_cast<uint64_t>(max_compared), size));
   const uint64_t wanted = count.value_or(1) == 0 ? size : static_cast<uint64_t>(count.value_or(1));
   std::vector<size_t> found;
   auto next = list == nullptr ? List::const_iterator() : backwards ? list->end() : list->begin();

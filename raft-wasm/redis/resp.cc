@@ -12,8 +12,6 @@ constexpr std::string_view kLineEnd = "\r\n";
 constexpr int kMaxReplyDepth = 32;
 // Most requests have no more. What only was announced is given no more memory.
 constexpr int64_t kReservedArguments = 8;
-// The buffer that an idle connection keeps.
-constexpr size_t kKeptCapacity = 256;
 // From this size on, a reply grows by less than std::string would, and by enough for what ends it.
 constexpr size_t kLongReply = 64 << 10;
 constexpr size_t kReplyEnd = 256;

@@ -26,6 +26,8 @@ inline constexpr size_t kMaxRequestSize = size_t{1024} * 1024 * 1024;
 // The limits until a client has authenticated.
 inline constexpr size_t kMaxUnauthenticatedBulkSize = 16 * 1024;
 inline constexpr int64_t kMaxUnauthenticatedArgumentCount = 10;
+// The buffer that an idle connection keeps, in each direction.
+inline constexpr size_t kKeptCapacity = 256;
 
 // A command's name and its arguments.
 using Arguments = std::vector<std::string>;

@@ -73,7 +73,7 @@ std::string StateSource::String() {
       Fail(raft::Status(raft::StatusCode::kCorruption));
       return {};
     }
-    const size_t here = std::min<uint64_t>(left, chunk_.size() - taken_);
+    const auto here = static_cast<size_t>(std::min<uint64_t>(left, chunk_.size() - taken_));
     // Growing step by step would leave up to twice the capacity. A damaged size may be any number.
     if (text.empty()) text.reserve(static_cast<size_t>(std::min<uint64_t>(size, kMaxStringSize)));
     text.append(chunk_, taken_, here);
