@@ -80,6 +80,14 @@ async function ledger(port: string, count: number, ...mode: string[]): Promise<S
   };
 }
 
+/**
+ * LevelDB names a new table in its manifest before it syncs the table's directory. On the strict disk
+ * no setting is therefore safe, and a control needs ext4's rules.
+ */
+async function leveldb(mode: 'synced' | 'unsynced'): Promise<SimulationOptions> {
+  return { ...(await ledger('leveldb', 150, mode)), fileSystem: 'ext4' };
+}
+
 const ports = ['sqlite'];
 const corrupt = /corrupt|malformed|not a database/;
 
@@ -96,23 +104,18 @@ export const embeddedScenarios: Scenario[] = [
   { name: 'sqlite-wal-full', ports, seeds: 300, options: () => sqlite('wal', 'full') },
   {
     name: 'sqlite-wal-reset',
-    ...{ ports, seeds: 3000, finds: /corrupt|malformed|rows are lost/ },
+    ...{ ports, seeds: 10_000, finds: /corrupt|malformed|rows are lost/ },
     options: () => checkpoints(false),
   },
   {
     name: 'sqlite-wal-reset-fixed',
-    ...{ ports, seeds: 1000, options: () => checkpoints(true) },
+    ...{ ports, seeds: 5000, options: () => checkpoints(true) },
   },
   { name: 'lmdb', ports: ['lmdb'], seeds: 500, options: () => ledger('lmdb', 55) },
   {
     name: 'leveldb-unsynced',
     ...{ ports: ['leveldb'], seeds: 100, finds: /is missing or damaged/ },
-    options: () => ledger('leveldb', 150, 'unsynced'),
+    options: () => leveldb('unsynced'),
   },
-  {
-    name: 'leveldb-synced',
-    ports: ['leveldb'],
-    seeds: 300,
-    options: () => ledger('leveldb', 150, 'synced'),
-  },
+  { name: 'leveldb-synced', ports: ['leveldb'], seeds: 300, options: () => leveldb('synced') },
 ];

@@ -37,6 +37,7 @@ export function fixedCheckpoints(twin: string): string {
     backtab,
     'cc',
     '-O2',
+    '-Wno-narrow-long',
     '-DSQLITE_OMIT_LOAD_EXTENSION',
     '-c',
     `${source.folder}/sqlite3.c`,

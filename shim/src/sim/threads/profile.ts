@@ -16,9 +16,12 @@ const MOST_SLEEPS = 1000;
 /** A first argument below this is a size or a descriptor, and no object. */
 const LOWEST_OBJECT = 1024;
 
-/** The system calls with which the C library runs threads and gets memory. */
+/**
+ * The system calls with which the C library runs threads and gets memory. `munmap` is not among them,
+ * because a program also calls it when a mapped file has changed, which is a likely place for a race.
+ */
 const ROUTINE_CALL =
-  /^(futex\w*|\w+_(thread|stack)|exit|gettid|set_robust_list|rt_sigprocmask|sched_yield|brk|m(map2?|unmap|protect|advise))$/;
+  /^(futex\w*|\w+_(thread|stack)|exit|gettid|set_robust_list|rt_sigprocmask|sched_yield|brk|m(map2?|protect|advise))$/;
 
 /** The kinds of points at which a thread may take work from a queue. */
 const takingWork = new Set<number>([pointKind.atomic, pointKind.lock, pointKind.beforeSystemCall]);
@@ -113,6 +116,7 @@ export class Profile {
   readonly #conflicting = new Set<number>();
   readonly #racing = new Set<number>();
   readonly #routineCalls = new Set<number>();
+  readonly #rules: Rules;
   /** By the number of a thread. */
   readonly #births = new Map<number, Birth>();
   /** By the site of an access: the site that came right before a thread's first visit to it. */
@@ -129,6 +133,7 @@ export class Profile {
   #lastMs = Infinity;
 
   constructor(rules: Rules) {
+    this.#rules = rules;
     this.#beforeSites = rules < 2 ? undefined : new Map();
   }
 
@@ -153,7 +158,9 @@ export class Profile {
     const { site, address, thread, held } = visit;
     const kind = kindOf(site);
     if (kind >= pointKind.beforeSystemCall && !this.visits.has(site)) {
-      if (ROUTINE_CALL.test(nameOfCall())) this.#routineCalls.add(site);
+      const name = nameOfCall();
+      const isRoutine = ROUTINE_CALL.test(name) || (name === 'munmap' && this.#rules < 5);
+      if (isRoutine) this.#routineCalls.add(site);
     }
     const visits = this.visits.get(site) ?? new Map<number, number>();
     const count = (visits.get(thread) ?? 0) + 1;
