@@ -351,6 +351,12 @@ const browser = [
       `${SIMULATOR} ${COMPILER}`,
     ),
   ),
+  // Nothing else compiles raftd with planted bugs. It builds in the directory whose programs the others run.
+  make(
+    'sim-proof',
+    { part: 'simulator', ofCheckout, alone: true, script: 'tests/sim/proof/main.ts' },
+    slow('sim-proof SCENARIO=planted-second-vote', RAFTD),
+  ),
   node(
     'assumptions',
     { needs },
