@@ -284,12 +284,17 @@ size_t Database::LimitForWrite(const Command& command, const Replies& replies) c
 bool Database::RaiseLimit(size_t kept, Replies* replies) const {
   if (replies->excess != Replies::Excess::kReplace || !raise_reply_limit_) return false;
   const size_t limit = std::min(raise_reply_limit_(), kMaxReplySize);
-  if (limit <= replies->limit) return false;
+  if (limit <= std::max(replies->limit, kept)) return false;
   replies->limit = limit;
   replies->limit_for_writes = std::max(replies->limit_for_writes, limit);
-  // Growing step by step would take more than twice as much. The first attempt is freed before.
-  std::string(*replies->text, 0, kept).swap(*replies->text);
-  replies->text->reserve(limit + kEnoughReplyBytes);
+  // The first attempt is freed before, unless much of it stays: a long copy could take a part of
+  // the only gap in the heap that has room for the new limit.
+  if (kept < kEnoughReplyBytes) std::string(*replies->text, 0, kept).swap(*replies->text);
+  // Growing step by step would take more than twice as much.
+  std::string raised;
+  raised.reserve(limit + kEnoughReplyBytes);
+  raised.append(*replies->text, 0, kept);
+  replies->text->swap(raised);
   return true;
 }
 
